@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.terminal;
 
+import io.gleaner.item.ErrorOutput;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerParameters;
@@ -37,9 +38,9 @@ public final class Texts {
         Locale.US, "%.1f %siB", bytes / Math.pow(1024, power), "KMGT".charAt(power - 1));
   }
 
-  /** Returns why an attempt failed: the error, followed by the last line of its standard error. */
+  /** Returns why an attempt failed: the error, followed by the cause in its standard error. */
   public static String reason(String error, String errorTail) {
-    String last = OneLine.last(errorTail, LONGEST_REASON);
+    String last = ErrorOutput.cause(errorTail, LONGEST_REASON);
     return OneLine.of(error, LONGEST_REASON)
         + (last.isEmpty() || error.endsWith(last) ? "" : ": " + last);
   }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.watch.statistics;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ErrorOutput;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
 import java.util.ArrayList;
@@ -27,7 +28,6 @@ public record FailureCause(String kind, String shape, List<String> values) {
 
   private static final String THREW = "the handler threw ";
   private static final String CAUSED_BY = "\nCaused by: ";
-  private static final Pattern FRAME = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ more)");
   private static final Pattern LINE_BREAK = Pattern.compile("[\\t\\r\\n]+");
   private static final Pattern KIND =
       Pattern.compile("exited with \\d+|[\\w.$]*(Exception|Error)(?=:|$)");
@@ -40,6 +40,12 @@ public record FailureCause(String kind, String shape, List<String> values) {
               + "|\\b(?=\\w*\\d)\\w++(?:[-.:,](?=\\w*\\d)\\w++)*+"
               + "|(?<=\\s')[^']++(?=')|(?<=\\s\")[^\"]++(?=\")"
               + "|(?<!\\S)[\\w.:~+-]*+[/@][\\w./@~%?&=+-]++");
+
+  /** Matches an id in Base64 and a number's minus sign, which may overlap other values. */
+  private static final Pattern ENCODED_ID_OR_SIGN =
+      Pattern.compile(
+          "(?<![\\w+/])(?:[\\w+/]{14,}+==?(?![\\w=])|(?=[\\w+/]*\\d)[\\w+/]{20,}+)"
+              + "|(?<![\\w-])-(?=\\d)");
 
   /** Matches a status of HTTP, which tells causes apart however rare it is. */
   private static final Pattern STATUS =
@@ -56,7 +62,9 @@ public record FailureCause(String kind, String shape, List<String> values) {
     Matcher start = KIND.matcher(line);
     String kind = start.lookingAt() ? start.group() : "";
     BitSet variable = new BitSet();
-    VALUE.matcher(line).results().forEach(it -> variable.set(it.start(), it.end()));
+    for (Pattern pattern : List.of(VALUE, ENCODED_ID_OR_SIGN)) {
+      pattern.matcher(line).results().forEach(it -> variable.set(it.start(), it.end()));
+    }
     markItem(line, item, variable);
     STATUS.matcher(line).results().forEach(it -> variable.clear(it.start(1), it.end(1)));
     variable.clear(0, kind.length());
@@ -74,11 +82,7 @@ public record FailureCause(String kind, String shape, List<String> values) {
           at < 0 ? "" : errorTail.substring(at + CAUSED_BY.length()).lines().findFirst().orElse("");
       return thrown.contains(root) ? thrown : thrown + ", caused by " + root;
     }
-    List<String> lines = new ArrayList<>(errorTail.stripTrailing().lines().toList());
-    while (!lines.isEmpty() && FRAME.matcher(lines.getLast()).lookingAt()) {
-      lines.removeLast();
-    }
-    String last = OneLine.last(String.join("\n", lines), MAX_READ_LENGTH);
+    String last = ErrorOutput.cause(errorTail, MAX_READ_LENGTH);
     return error.endsWith(last) ? error : error + ": " + last;
   }
 

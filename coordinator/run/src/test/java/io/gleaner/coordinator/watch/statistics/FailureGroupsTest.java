@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -81,6 +83,51 @@ class FailureGroupsTest {
         .containsExactly(
             "2 x.ExportException: failed, caused by x.DiskException: full",
             "1 exited with 1: x.BadException: no");
+  }
+
+  @Test
+  void theClosingLinesOfARuntimeDoNotHideTheCause() {
+    String node =
+        """
+        throw new Error(message);
+        ^
+
+        Error: %s
+            at save (/app/main.js:1:7)
+            at node:internal/main:71:3 {
+          errno: -2
+        }
+
+        Node.js v26.1.0
+        """;
+    add(5, _ -> exited(1, node.formatted("disk full"), "a"));
+    add(4, _ -> exited(1, node.formatted("bad header"), "a"));
+    add(3, _ -> exited(1, "Error in f() : \n  no lines\nCalls: main\nExecution halted\n", "a"));
+    add(2, _ -> exited(101, "panicked:\nno key\nnote: run with `RUST_BACKTRACE=1` to see\n", "a"));
+    add(1, _ -> exited(1, "a thrown string\n\nNode.js v26.1.0\n", "a"));
+
+    assertThat(headings())
+        .containsExactly(
+            "5 exited with 1: Error: disk full",
+            "4 exited with 1: Error: bad header",
+            "3 exited with 1: Error in f() : no lines",
+            "2 exited with 101: no key",
+            "1 exited with 1: Node.js v26.1.0");
+  }
+
+  @Test
+  void base64IdsAndSignsDoNotSplitAGroup() {
+    Random random = new Random(1);
+    add(
+        300,
+        i -> {
+          byte[] id = new byte[i % 2 == 0 ? 16 : 57];
+          random.nextBytes(id);
+          String encoded = Base64.getEncoder().encodeToString(id);
+          return exited(1, "denied (id: %s; balance <%s>)".formatted(encoded, i - 150), "x");
+        });
+
+    assertThat(headings()).containsExactly("300 exited with 1: denied (id: {}; balance <{}>)");
   }
 
   @Test
