@@ -1,4 +1,4 @@
-# Three replicas of the shop, with PostgreSQL, RabbitMQ and Redis. Build the jar first: mvn -DskipTests package
+# Three replicas of the shop, with PostgreSQL, RabbitMQ, Redis and exchange rates. Build the jar first: mvn -DskipTests package
 # The passwords are only for trying this out. No server can be reached from outside this project's network.
 name: shop
 
@@ -16,9 +16,10 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres/shop
       SPRING_DATASOURCE_USERNAME: shop
       SPRING_DATASOURCE_PASSWORD: example
+      SPRING_HTTP_SERVICECLIENT_RATES_BASEURL: http://rates:8000
     # Each replica gets a free port, which `docker compose port --index 2 shop 8080` prints.
     ports: ["127.0.0.1::8080"]
-    # The shop needs its database to start, but neither RabbitMQ nor Redis.
+    # The shop needs its database to start, but no other server.
     depends_on:
       postgres: {condition: service_healthy}
     healthcheck:
@@ -26,6 +27,12 @@ services:
       test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/8080 && printf "GET /actuator/health/readiness HTTP/1.0\r\n\r\n" >&3 && grep -q UP <&3']
     # Running items get up to 20 s, and then open requests get up to 30 s.
     stop_grace_period: 60s
+
+  # This stands in for another team's HTTP service.
+  rates:
+    image: eclipse-temurin:25-jre
+    command: [jwebserver, --bind-address, 0.0.0.0, --directory, /rates, --output, none]
+    volumes: ["./rates:/rates:ro"]
 
   postgres:
     image: ${POSTGRES_IMAGE:-postgres:17}

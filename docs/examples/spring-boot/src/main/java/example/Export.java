@@ -1,46 +1,48 @@
 package example;
 
-import io.gleaner.api.JobSummary;
-import io.gleaner.item.Bytes;
+import static java.math.RoundingMode.HALF_EVEN;
+import static java.util.Objects.requireNonNullElse;
+
+import io.gleaner.api.JsonHandler;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.WorkContext;
-import io.gleaner.worker.handler.WorkHandler;
+import java.math.BigDecimal;
 import java.time.LocalDate;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Exports a customer's orders. Each item writes one line, and the final step joins the lines. */
+/** Exports one of a customer's orders as a line of CSV, in the currency that was requested. */
 @Component
-class Export implements WorkHandler {
-  record Order(long id, LocalDate day, long cents, String currency) {}
+class Export implements JsonHandler<Export.Order> {
+  enum Currency { EUR, USD }
 
-  private final JdbcClient database;
+  /** The Job's parameters. */
+  record Request(Currency currency) {}
 
-  Export(JdbcClient database) {
-    this.database = database;
+  /** An item. Its coupon may be null. */
+  record Order(long id, LocalDate day, long cents, String currency, String coupon) {}
+
+  interface Lines {
+    void save(String job, long order, String line);
+  }
+
+  private final Rates rates;
+  private final Lines lines;
+
+  Export(Rates rates, Lines lines) {
+    this.rates = rates;
+    this.lines = lines;
   }
 
   @Override
-  public Bytes handle(WorkContext context, Bytes item) throws PermanentFailure {
-    long id = Long.parseLong(item.text());
-    Order order = database.sql("SELECT * FROM orders WHERE id = ?").param(id).query(Order.class).single();
-    if (order.currency() == null) {
-      throw new PermanentFailure("Order " + id + " has no currency.");
+  public Object handle(WorkContext context, Order order) throws PermanentFailure {
+    Currency wanted = context.parameters(Request.class).currency();
+    BigDecimal rate = rates.into(wanted).get(order.currency());
+    if (rate == null) {
+      throw new PermanentFailure("There is no rate for " + order.currency() + ".");
     }
-    String line = "%s,%s,%s,%s\n".formatted(id, order.day(), order.cents(), order.currency());
-    database.sql("INSERT INTO export_lines VALUES (?, ?, ?) ON CONFLICT DO NOTHING").params(context.job(), id, line).update();
-    return Bytes.EMPTY;
-  }
-
-  /** Runs on one replica when an export has ended. Like the handler, it is safe to repeat. */
-  void finish(JobSummary end) {
-    if (end.state() == JobSummary.State.COMPLETE) {
-      String join =
-          """
-          INSERT INTO export_files
-          SELECT :job, COALESCE(STRING_AGG(line, '' ORDER BY order_id), '') FROM export_lines WHERE job = :job
-          ON CONFLICT DO NOTHING""";
-      database.sql(join).param("job", end.name()).update();
-    }
+    BigDecimal amount = BigDecimal.valueOf(order.cents(), 2).multiply(rate).setScale(2, HALF_EVEN);
+    String line = "%s,%s,%s,%s\n".formatted(order.id(), order.day(), amount, requireNonNullElse(order.coupon(), ""));
+    lines.save(context.job(), order.id(), line);
+    return null;
   }
 }

@@ -2,19 +2,20 @@ package example;
 
 import io.gleaner.api.GleanerClient;
 import io.gleaner.api.Job;
+import io.gleaner.api.JobException;
 import io.gleaner.api.JobSummary;
 import io.gleaner.api.ServersUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
@@ -28,17 +29,26 @@ class ExportController {
   record Failure(String order, String error) {}
 
   private final GleanerClient gleaner;
-  private final JdbcClient database;
+  private final Orders orders;
+  private final ExportFiles files;
 
-  ExportController(GleanerClient gleaner, JdbcClient database) {
+  ExportController(GleanerClient gleaner, Orders orders, ExportFiles files) {
     this.gleaner = gleaner;
-    this.database = database;
+    this.orders = orders;
+    this.files = files;
   }
 
   @PutMapping
-  ResponseEntity<JobSummary> request(@PathVariable long customer, @PathVariable long number) {
-    var orders = database.sql("SELECT id FROM orders WHERE customer = ?").param(customer).query(Long.class);
-    Job job = gleaner.job(name(customer, number)).items(orders::stream).keepFor(Duration.ofDays(7)).submit();
+  ResponseEntity<JobSummary> request(
+      @PathVariable long customer, @PathVariable long number, @RequestParam(defaultValue = "EUR") Export.Currency currency) {
+    // Items start at once, and no rollback takes them back. So this transaction commits before the Job is submitted.
+    orders.close(customer);
+    Job job = gleaner.job(name(customer, number))
+        .parameters(new Export.Request(currency))
+        .jsonItems(() -> orders.closed(customer))
+        .deadline(Duration.ofHours(6))
+        .keepFor(Duration.ofDays(7))
+        .submit();
     return ResponseEntity.status(job.created() ? HttpStatus.CREATED : HttpStatus.OK).body(job.summary());
   }
 
@@ -55,13 +65,19 @@ class ExportController {
 
   @GetMapping(path = "/file", produces = "text/csv")
   ResponseEntity<String> file(@PathVariable long customer, @PathVariable long number) {
-    return ResponseEntity.of(
-        database.sql("SELECT content FROM export_files WHERE job = ?").param(name(customer, number)).query(String.class).optional());
+    return ResponseEntity.of(files.find(name(customer, number)));
   }
 
   @ExceptionHandler(ServersUnavailableException.class)
   @ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
   void tryAgainLater() {}
+
+  /** For example, the number belongs to an export in another currency. */
+  @ExceptionHandler(JobException.class)
+  @ResponseStatus(HttpStatus.CONFLICT)
+  String conflict(JobException refusal) {
+    return refusal.getMessage();
+  }
 
   private Job find(long customer, long number) {
     return gleaner.find(name(customer, number)).orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND));

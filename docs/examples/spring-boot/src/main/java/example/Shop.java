@@ -6,10 +6,13 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.service.registry.ImportHttpServices;
 
 /** A service whose replicas all run the same three workers. */
 @SpringBootApplication
 @EnableScheduling
+@ImportHttpServices(group = "rates", types = Rates.class)
 public class Shop {
   public static void main(String[] args) {
     SpringApplication.run(Shop.class, args);
@@ -21,8 +24,11 @@ public class Shop {
   }
 
   @Bean
-  WorkerBuilder exportWorker(GleanerClient gleaner, Export export) {
-    return gleaner.worker("export-*").concurrency(8).handler(export).onEnd(export::finish);
+  WorkerBuilder exportWorker(GleanerClient gleaner, Export export, ExportFiles files) {
+    return gleaner.worker("export-*").concurrency(8)
+        .waitOn(ResourceAccessException.class)
+        .jsonHandler(Export.Order.class, export)
+        .onEnd(files::finish);
   }
 
   @Bean

@@ -3,11 +3,20 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
 import io.gleaner.api.GleanerClient;
 import io.gleaner.api.JobSummary;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
@@ -38,6 +47,22 @@ class ShopTest {
 
   @Container static final GenericContainer<?> REDIS = new GenericContainer<>("redis:8").withExposedPorts(6379);
 
+  @TempDir static Path rates;
+  static HttpServer ratesServer;
+
+  @BeforeAll
+  static void serveRates() throws IOException {
+    Files.writeString(rates.resolve("EUR.json"), "{\"EUR\": 1}");
+    Files.writeString(rates.resolve("USD.json"), "{\"EUR\": 1.25}");
+    ratesServer = SimpleFileServer.createFileServer(new InetSocketAddress("127.0.0.1", 0), rates, SimpleFileServer.OutputLevel.NONE);
+    ratesServer.start();
+  }
+
+  @AfterAll
+  static void stopRates() {
+    ratesServer.stop(0);
+  }
+
   @DynamicPropertySource
   static void servers(DynamicPropertyRegistry properties) {
     String redis = "redis://" + REDIS.getHost() + ":" + REDIS.getFirstMappedPort() + "?durability=none";
@@ -46,6 +71,7 @@ class ShopTest {
     properties.add("spring.datasource.url", POSTGRES::getJdbcUrl);
     properties.add("spring.datasource.username", POSTGRES::getUsername);
     properties.add("spring.datasource.password", POSTGRES::getPassword);
+    properties.add("spring.http.serviceclient.rates.base-url", () -> "http://127.0.0.1:" + ratesServer.getAddress().getPort());
   }
 
   @Autowired GleanerClient gleaner;
@@ -57,7 +83,7 @@ class ShopTest {
     assertThat(awaitEnd("logins")).isEqualTo(JobSummary.State.COMPLETE);
 
     assertThat(number("SELECT COUNT(*) FROM customers WHERE login IS NULL")).isZero();
-    assertThat(number("SELECT COUNT(*) FROM audit_log")).isEqualTo(2000);
+    assertThat(number("SELECT COUNT(*) FROM audit_log WHERE event = 'login assigned'")).isEqualTo(2000);
   }
 
   @Test
@@ -70,21 +96,23 @@ class ShopTest {
 
   @Test
   void anExportIsCreatedOnceAndEndsWithAFile() {
-    assertThat(http.put().uri("/customers/17/exports/1")).hasStatus(201);
-    assertThat(http.put().uri("/customers/17/exports/1")).hasStatus(200);
+    assertThat(http.put().uri("/customers/17/exports/1?currency=USD")).hasStatus(201);
+    assertThat(http.put().uri("/customers/17/exports/1?currency=USD")).hasStatus(200);
+    assertThat(http.put().uri("/customers/17/exports/1?currency=EUR")).hasStatus(409);
 
     awaitFile("/customers/17/exports/1/file");
+    assertThat(http.get().uri("/customers/17/exports/1/file")).bodyText().startsWith("order,day,USD,coupon").contains(",6.25,WELCOME");
   }
 
   @Test
-  void aFailedExportNamesItsOrderAndCanBeRetried() throws InterruptedException {
+  void aFailedExportNamesItsOrderAndCanBeRetried() throws Exception {
     assertThat(http.put().uri("/customers/13/exports/1")).hasStatus(201);
 
     assertThat(awaitEnd("export-13-1")).isEqualTo(JobSummary.State.FAILED);
-    assertThat(http.get().uri("/customers/13/exports/1")).bodyText().contains("FAILED", "Order 1305 has no currency.");
+    assertThat(http.get().uri("/customers/13/exports/1")).bodyText().contains("FAILED", "1305", "There is no rate for CHF.");
     assertThat(http.get().uri("/customers/13/exports/1/file")).hasStatus(404);
 
-    database.sql("UPDATE orders SET currency = 'EUR' WHERE id = 1305").update();
+    Files.writeString(rates.resolve("EUR.json"), "{\"EUR\": 1, \"CHF\": 1.1}");
     assertThat(http.post().uri("/customers/13/exports/1/retry")).hasStatusOk();
     awaitFile("/customers/13/exports/1/file");
   }
@@ -96,7 +124,7 @@ class ShopTest {
 
   /** The final step runs after the Job has ended, so a test waits for its effect. */
   private void awaitFile(String uri) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(http.get().uri(uri)).hasStatusOk().bodyText().hasLineCount(20));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(http.get().uri(uri)).hasStatusOk().bodyText().hasLineCount(21));
   }
 
   private long number(String query) {

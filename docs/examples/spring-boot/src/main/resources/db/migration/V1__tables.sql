@@ -1,5 +1,7 @@
 CREATE TABLE customers (id BIGINT PRIMARY KEY, email TEXT NOT NULL, login TEXT);
-CREATE TABLE orders (id BIGINT PRIMARY KEY, customer BIGINT NOT NULL REFERENCES customers, day DATE NOT NULL, cents BIGINT NOT NULL, currency TEXT);
+CREATE TABLE orders (
+  id BIGINT PRIMARY KEY, customer BIGINT NOT NULL REFERENCES customers, day DATE NOT NULL,
+  cents BIGINT NOT NULL, currency TEXT NOT NULL, coupon TEXT, closed BOOLEAN NOT NULL DEFAULT FALSE);
 CREATE INDEX ON orders (customer);
 
 CREATE TABLE audit_log (customer BIGINT NOT NULL, event TEXT NOT NULL);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the Spring Boot example's own test, and its three replicas under compose.
+ * Runs the Spring Boot example's own tests, and its three replicas under compose.
  *
  * <p>Both need the image {@code postgres:17}, or another one in {@code POSTGRES_IMAGE}.
  */
@@ -58,9 +58,9 @@ class SpringExampleComposeE2E {
   }
 
   @Test
-  void theTestThatUsersCopyPasses() throws Exception {
+  void theTestsThatUsersCopyPass() throws Exception {
     assertThat(example.maven("clean", "test"))
-        .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+        .contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
   }
 
   @Test
@@ -137,14 +137,14 @@ class SpringExampleComposeE2E {
       assertThat(REPLICAS.parallelStream().map(replica -> put(replica, export)))
           .containsExactlyInAnyOrder(201, 200, 200);
     }
-    await(() -> request("GET", 1, GOOD_EXPORT + "/file").body().lines().count() == 20);
+    await(() -> request("GET", 1, GOOD_EXPORT + "/file").body().lines().count() == 21);
     await(() -> logs().contains("Job export-13-1 has failed"));
     await(() -> sumOfReplicas("gleaner_service_jobs_failed_total") == 1);
     assertThat(sumOfReplicas("gleaner_service_items_failed_total")).isOne();
-    assertThat(logs()).contains("Order 1305 has no currency.");
+    assertThat(logs()).contains("There is no rate for CHF.");
     for (int replica : REPLICAS) {
       assertThat(request("GET", replica, BAD_EXPORT).body())
-          .contains("\"state\":\"FAILED\"", "Order 1305 has no currency.");
+          .contains("\"state\":\"FAILED\"", "1305", "There is no rate for CHF.");
     }
   }
 
