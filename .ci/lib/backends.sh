@@ -94,6 +94,15 @@ use_rclone() {
   require rclone
 }
 
+# The Spring Boot example is also built with Gradle, on the installed Java. Without micromamba, that test is skipped.
+use_gradle() {
+  local folder=$PWD/.gleaner/gradle
+  command -v micromamba >/dev/null || return 0
+  [[ -x $folder/bin/gradle ]] || micromamba create -qy --no-deps -p "$folder" -c conda-forge gradle
+  export GLEANER_TEST_GRADLE=$folder/bin/gradle
+  require gradle
+}
+
 start_kubernetes() {
   require kubernetes
   [[ -z ${KUBECONFIG:-} ]] || return 0

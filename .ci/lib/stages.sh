@@ -50,6 +50,7 @@ stage_servers() {
 stage_faults() {
   .ci/install haproxy postgresql
   require haproxy,postgres,namespaces
+  use_gradle
   [[ -z $soak ]] || use_previous_release
   start_servers
   check junit_named '*FaultIT' ''

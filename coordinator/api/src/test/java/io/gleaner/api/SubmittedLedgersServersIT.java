@@ -14,9 +14,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The whole life of a submitted Job, on ledgers that restrict what the index may do. */
+/**
+ * The whole life of a submitted Job, with either size of list, on ledgers that restrict what the
+ * index may do or that crash.
+ */
 class SubmittedLedgersServersIT extends ClientFixture {
   @BeforeAll
   static void needsTheBroker() {
@@ -28,8 +32,9 @@ class SubmittedLedgersServersIT extends ClientFixture {
     return URI.create(RealBroker.uri());
   }
 
-  @Test
-  void theDocumentedUserNeedsNoOtherPermission() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LARGE})
+  void theDocumentedUserNeedsNoOtherPermission(int items) throws IOException {
     String page = Files.readString(Path.of("../../docs/guides/security.md"));
     int start = page.indexOf("ACL SETUSER gleaner on");
     String command = page.substring(start, page.indexOf("```", start)).replaceAll("\\s+", " ");
@@ -38,31 +43,43 @@ class SubmittedLedgersServersIT extends ClientFixture {
       if (!ledger.hasWaitAof()) {
         assertThat(ledger.tell("ACL SETUSER gleaner +config|get")).isEqualTo("+OK");
       }
-      URI restricted = URI.create("redis://gleaner:password@127.0.0.1:" + ledger.port() + "/3");
-      submitRetryAndDelete(restricted, prefix + "small", 2);
-      submitRetryAndDelete(restricted, prefix + "large", LARGE);
+      submitRetryAndDelete(
+          URI.create("redis://gleaner:password@127.0.0.1:" + ledger.port() + "/3"),
+          name,
+          items,
+          () -> {});
       assertThat(ledger.tell("ACL LOG")).as("the number of refused commands").isEqualTo("*0");
     }
   }
 
-  @Test
-  void aJobMayLieOnAnotherNodeOfAClusterThanTheIndex() {
-    try (InstalledRedis low = InstalledRedis.start("--cluster-enabled", "yes");
-        InstalledRedis high = InstalledRedis.start("--cluster-enabled", "yes")) {
-      assertThat(low.tell("CLUSTER ADDSLOTSRANGE 0 8191")).isEqualTo("+OK");
-      assertThat(high.tell("CLUSTER ADDSLOTSRANGE 8192 16383")).isEqualTo("+OK");
-      assertThat(low.tell("CLUSTER MEET 127.0.0.1 " + high.port())).isEqualTo("+OK");
+  @ParameterizedTest
+  @ValueSource(ints = {2, LARGE})
+  void aJobMayLieOnAnotherNodeOfAClusterThanTheIndexAndOutlivesItsCrash(int items) {
+    List<InstalledRedis> nodes = InstalledRedis.startCluster();
+    try (InstalledRedis low = nodes.getFirst();
+        InstalledRedis _ = nodes.getLast()) {
       // The hash slot of b is below 8192, and that of a is above.
-      await(() -> low.tell("EXISTS b").equals(":0") && high.tell("EXISTS a").equals(":0"));
-      submitRetryAndDelete(low.uri(), "a", 2);
-      submitRetryAndDelete(low.uri(), "a", LARGE);
-      submitRetryAndDelete(low.uri(), "b", 2);
-      submitRetryAndDelete(low.uri(), "b", LARGE);
+      submitRetryAndDelete(low.uri(), "a", items, () -> kill(nodes));
+      submitRetryAndDelete(low.uri(), "b", items, () -> {});
     }
   }
 
-  /** The first item finds another. That one and the second item fail until the Job is retried. */
-  private void submitRetryAndDelete(URI ledger, String jobName, int size) {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LARGE})
+  void aJobOutlivesTheCrashOfASingleRedis(int items) {
+    submitRetryAndDelete(redis.uri(), name, items, () -> kill(List.of(redis)));
+  }
+
+  private static void kill(List<InstalledRedis> nodes) {
+    nodes.forEach(InstalledRedis::kill);
+    nodes.forEach(InstalledRedis::startAgain);
+  }
+
+  /**
+   * Takes a Job through its life, with a fault just after its submission. The first item finds
+   * another. That one and the second item fail until the Job is retried.
+   */
+  private void submitRetryAndDelete(URI ledger, String jobName, int items, Runnable fault) {
     AtomicBoolean broken = new AtomicBoolean(true);
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
     try (GleanerClient replica = Gleaner.connect(broker(), ledger)) {
@@ -79,20 +96,25 @@ class SubmittedLedgersServersIT extends ClientFixture {
               })
               .onEnd(ends::add)
               .start();
+      // After a restart of Redis, no item starts for one lease.
       Job job =
           replica
               .job(jobName)
-              .items(ids(size))
+              .items(ids(items))
               .maxAttempts(2)
               .retryDelay(Duration.ofMillis(50))
+              .lease(SHORT_LEASE)
               .submit();
+      fault.run();
       await(() -> replica.servers().index().dueSince(0).entries().isEmpty());
       assertThat(job.failures()).hasSize(2);
 
       broken.set(false);
       job.retry();
       await(() -> replica.servers().index().dueSince(0).entries().isEmpty());
-      assertThat(ends).extracting(JobSummary::failed).containsExactly(2L, 0L);
+      // An end is handled again if Redis was killed before it had recorded the first time.
+      assertThat(ends.stream().map(JobSummary::failed).distinct()).containsExactly(2L, 0L);
+      assertThat(job.summary().succeeded()).isEqualTo(items + 1);
       assertThat(replica.jobs(jobName + "*")).extracting(JobSummary::name).containsExactly(jobName);
 
       job.delete();

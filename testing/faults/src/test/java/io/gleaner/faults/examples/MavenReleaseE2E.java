@@ -24,7 +24,7 @@ class MavenReleaseE2E {
     example.maven("-DskipTests", "package");
 
     List<String> libraries =
-        entries(example.project().resolve("target/shop.jar")).stream()
+        entries(example.jar()).stream()
             .filter(name -> name.startsWith("BOOT-INF/lib/gleaner-"))
             .map(name -> name.replaceAll(".*/|\\.jar$", ""))
             .toList();

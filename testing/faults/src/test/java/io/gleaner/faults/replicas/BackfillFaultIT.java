@@ -7,14 +7,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.api.GleanerClient;
-import io.gleaner.faults.process.Command;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.Signal;
 import io.gleaner.faults.replicas.Replicas.Replica;
-import io.gleaner.faults.servers.Server;
-import io.gleaner.servers.Promised;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,10 +20,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Three replicas without a disk backfill a live table, while they and their servers fail.
@@ -39,9 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * test's temporary folder.
  */
 class BackfillFaultIT {
-  private static final String POSTGRES = Path.of("../rigs/postgres").toAbsolutePath().toString();
-  private static final int ROWS = 30_000;
-
   /** Items are slow until the faults are over, so that the Job outlasts them. */
   private static final String SCHEMA =
       """
@@ -50,62 +44,85 @@ class BackfillFaultIT {
       create table listed (list text, id bigint);
       create table runs (list text, id bigint, replica text);
       create table ends (job text, state text, succeeded bigint);
-      create table pace as select 0.1 as seconds\
-      """
-          .formatted(ROWS);
+      create table pace as select %s as seconds\
+      """;
+
+  /** The two sizes of list, each with one kind of Redis. */
+  enum Table {
+    /** Its list needs a queue. */
+    LARGE(30_000, 0.1, 20, 50, Servers.Redis.SINGLE),
+    /** Its list lives in the ledger, also with the rows that are inserted before it is read. */
+    SMALL(900, 4, 3_000, 4, Servers.Redis.CLUSTER);
+
+    final int rows;
+    final double secondsPerItem;
+    final long millisPerInsert;
+
+    /** The most items that a replica can run with what it has taken before a fault. */
+    final int heldItems;
+
+    final Servers.Redis redis;
+
+    Table(
+        int rows, double secondsPerItem, long millisPerInsert, int heldItems, Servers.Redis redis) {
+      this.rows = rows;
+      this.secondsPerItem = secondsPerItem;
+      this.millisPerInsert = millisPerInsert;
+      this.heldItems = heldItems;
+      this.redis = redis;
+    }
+  }
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Timeout(900)
-  void everyRowOfTheSealedListIsDoneAndAFurtherRestartRunsNothing() throws Exception {
-    if (!Files.isDirectory(Path.of("/usr/lib/postgresql"))) {
-      Promised.missing("postgres", "PostgreSQL is not installed in /usr/lib/postgresql");
-    }
-    // PostgreSQL may run as another user, who cannot enter the test's folder.
-    String data = Files.createTempDirectory("gleaner-postgres").toString();
-    ScheduledExecutorService application = Executors.newSingleThreadScheduledExecutor();
-    try (Servers servers = Servers.create()) {
-      String url = Command.output(List.of(POSTGRES, "start", data)).strip();
-      Map<String, String> variables = new HashMap<>(servers.variables());
-      variables.put("DATABASE_URL", url);
-      try (Database database = new Database(url);
-          Replicas replicas = Replicas.withReadOnlyDisks(folder, variables)) {
-        servers.backend().start();
-        database.run(SCHEMA);
-        Future<?> inserts =
-            application.scheduleWithFixedDelay(
-                () -> database.run("insert into accounts (filled) values (false)"),
-                0,
-                20,
-                TimeUnit.MILLISECONDS);
-        Story story = new Story(servers, database, replicas);
+  void everyRowOfTheSealedListIsDoneAndAFurtherRestartRunsNothing(Table table) throws Exception {
+    try (Postgres postgres = Postgres.start();
+        Servers servers = Servers.start(table.redis);
+        Database database = new Database(postgres.url());
+        Replicas replicas = Replicas.withReadOnlyDisks(folder, variables(servers, postgres));
+        ScheduledExecutorService application = Executors.newSingleThreadScheduledExecutor()) {
+      database.run(SCHEMA.formatted(table.rows, table.secondsPerItem));
+      Future<?> inserts =
+          application.scheduleWithFixedDelay(
+              () -> database.run("insert into accounts (filled) values (false)"),
+              0,
+              table.millisPerInsert,
+              TimeUnit.MILLISECONDS);
+      Story story = new Story(table, servers, database, replicas);
 
-        story.submitWhileOneSubmitterDiesAndOneFreezes();
-        story.killAWorker();
-        story.restartInTurn();
-        story.awaitItemsOnEveryReplica();
-        story.restart(servers.backend().ledger());
-        story.restart(servers.backend().broker());
-        story.finish();
-        story.restartAndRunNothing();
+      story.submitWhileOneSubmitterDiesAndOneFreezes();
+      story.killAWorker();
+      story.restartInTurn();
+      story.awaitItemsOnEveryReplica();
+      story.outlast(servers::restartRedis);
+      story.outlast(servers::killRedis);
+      story.outlast(servers::restartBroker);
+      story.finish();
+      story.restartAndRunNothing();
 
-        assertThat(inserts).as("the inserts into the table").isNotDone();
-      }
-    } finally {
-      application.shutdownNow();
-      Command.quietly(List.of(POSTGRES, "stop", data));
+      assertThat(inserts).as("the inserts into the table").isNotDone();
     }
   }
 
+  private static Map<String, String> variables(Servers servers, Postgres postgres) {
+    Map<String, String> variables = new HashMap<>(servers.variables());
+    variables.put("DATABASE_URL", postgres.url());
+    return variables;
+  }
+
   private static final class Story {
+    private final Table table;
     private final Servers servers;
     private final Database database;
     private final Replicas replicas;
     private final Map<String, Replica> running = new TreeMap<>();
 
-    Story(Servers servers, Database database, Replicas replicas) {
+    Story(Table table, Servers servers, Database database, Replicas replicas) {
+      this.table = table;
       this.servers = servers;
       this.database = database;
       this.replicas = replicas;
@@ -142,14 +159,16 @@ class BackfillFaultIT {
       }
     }
 
-    void restart(Server server) {
-      server.stop();
-      server.start();
+    void outlast(Runnable fault) {
+      fault.run();
       awaitItemsOnEveryReplica();
     }
 
     void finish() {
       assertThat(database.count("ends")).as("ends before the last item").isZero();
+      assertThat(servers.queues(JOB).isEmpty())
+          .as("the list lives in the ledger")
+          .isEqualTo(table == Table.SMALL);
       database.run("delete from pace");
       awaitEnd(JOB);
 
@@ -157,7 +176,7 @@ class BackfillFaultIT {
       assertThat(lists).as("the lists of which items ran").hasSize(1);
       String sealed = lists.get(0);
       long rows = database.count("listed where list = ?", sealed);
-      assertThat(rows).isGreaterThan(ROWS).isLessThan(database.count("accounts"));
+      assertThat(rows).isGreaterThan(table.rows).isLessThan(database.count("accounts"));
       assertThat(database.count("accounts where filled")).isEqualTo(rows);
       assertThat(
               database.count("listed join accounts using (id) where list = ? and filled", sealed))
@@ -190,7 +209,9 @@ class BackfillFaultIT {
       running.keySet().forEach(name -> before.put(name, runsOn(name)));
       before.forEach((name, count) ->
           Polling.require(
-              PATIENCE, "replica " + name + " runs items", () -> runsOn(name) > count + 50));
+              PATIENCE,
+              "replica " + name + " runs items",
+              () -> runsOn(name) > count + table.heldItems));
     }
 
     private long runsOn(String replica) {

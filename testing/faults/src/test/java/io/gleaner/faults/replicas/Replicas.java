@@ -16,6 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 
 /** Starts the JVMs of a service, each with a log in a folder. Closing it kills them. */
 final class Replicas implements AutoCloseable {
@@ -61,12 +64,23 @@ final class Replicas implements AutoCloseable {
     return new Replicas(folder, variables, READ_ONLY);
   }
 
+  /** Waits until an assertion holds. */
+  static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(PATIENCE).untilAsserted(assertion);
+  }
+
   Replica start(Class<?> main, String... arguments) throws IOException {
+    Stream<String> program =
+        Stream.of("-cp", System.getProperty("java.class.path"), main.getName());
+    return start(Stream.concat(program, Stream.of(arguments)).toList());
+  }
+
+  /** Starts a JVM with the arguments of the command {@code java}. */
+  Replica start(List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>(launcher);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(List.of(arguments));
+    command.addAll(arguments);
     Path log = folder.resolve("replica-" + started.size() + ".log");
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().putAll(variables);
@@ -93,14 +107,26 @@ final class Replicas implements AutoCloseable {
 
     /** Waits for a line that begins with a text, and returns it. */
     String await(String beginning) {
-      Polling.until(PATIENCE, () -> !lines(beginning).isEmpty() || !process.isAlive());
-      assertThat(lines(beginning)).as("lines with '%s' in %s", beginning, log).isNotEmpty();
-      return lines(beginning).get(0);
+      return await(beginning, 0);
+    }
+
+    /** Waits for a line that begins with a text and follows a number of such lines. */
+    String await(String beginning, int earlier) {
+      Polling.until(PATIENCE, () -> lines(beginning).size() > earlier || !process.isAlive());
+      assertThat(lines(beginning))
+          .as("lines with '%s' in %s", beginning, log)
+          .hasSizeGreaterThan(earlier);
+      return lines(beginning).get(earlier);
     }
 
     /** Lets a replica go on that waits for a line on its standard input. */
     void proceed() throws IOException {
-      process.getOutputStream().write("\n".getBytes(UTF_8));
+      tell("");
+    }
+
+    /** Writes a line to the replica's standard input. */
+    void tell(String line) throws IOException {
+      process.getOutputStream().write((line + "\n").getBytes(UTF_8));
       process.getOutputStream().flush();
     }
 
