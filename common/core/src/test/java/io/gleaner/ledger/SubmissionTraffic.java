@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 public final class SubmissionTraffic {
   private static final LedgerSpec SPEC = specWithLease(2_500);
 
-  private static final LedgerSpec WITH_RETRIES = spec(2_500, new RetryPolicy(2, 9_000, 9_000));
+  /** The spec of a submitted Job whose items get a second attempt after a delay. */
+  public static final LedgerSpec WITH_RETRIES = spec(2_500, new RetryPolicy(2, 9_000, 9_000));
 
   private final Random random;
 

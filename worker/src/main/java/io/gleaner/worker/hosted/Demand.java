@@ -20,8 +20,11 @@ final class Demand {
 
   private long items;
 
-  /** How many items a turn could get. A Job whose items all wait for a retry gets no new turn. */
+  /** How many items a turn could get. Those that wait for a retry do not count before a turn. */
   private long available;
+
+  /** How many attempts had failed when this worker last had a turn. */
+  private long retriesSeen;
 
   /** Whether this worker's turn may start a second attempt at an item that runs elsewhere. */
   private boolean mayOvertake;
@@ -56,7 +59,12 @@ final class Demand {
     long taken = mayOvertake ? 0 : Math.min(job.running(), elsewhere);
     items = isOpen(job) ? job.unfinished() - taken : 0;
     long delayed = worker.isEmpty() ? job.submission().map(Submission::delayed).orElse(0L) : 0;
-    available = Math.max(0, Math.min(items, job.unfinished() - delayed));
+    retriesSeen = worker.isEmpty() ? retriesSeen : job.retries();
+    // A worker claims its own retries the moment that they are due, so nobody else sees them due.
+    // The ledger moves a failed item to another host only if a worker there is in its turn.
+    boolean mayTakeOver = job.retries() > retriesSeen && !job.responsiveWorkers().isEmpty();
+    available =
+        Math.max(0, Math.min(items, Math.max(job.unfinished() - delayed, mayTakeOver ? 1 : 0)));
     failed |=
         job.workers().stream()
             .anyMatch(it -> it.info().id().equals(worker) && !it.info().error().isEmpty());
