@@ -91,7 +91,8 @@ final class SubmittedQueue implements ItemConsumer {
       ItemConsumer created =
           job.queueSuffix()
               .map(consumers)
-              .orElseGet(() -> new ListConsumer(ledger, job.uid(), job.mark()));
+              .orElseGet(
+                  () -> new ListConsumer(ledger, job.uid(), job.mark(), job.spec().speculate()));
       consumer = created;
       created.start(listener);
     }

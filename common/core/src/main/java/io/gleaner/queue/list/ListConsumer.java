@@ -43,6 +43,7 @@ public final class ListConsumer implements ItemConsumer {
   private final Ledger ledger;
   private final String uid;
   private final long inputItems;
+  private final boolean speculates;
   private final Lanes operations = new Operations();
   private final SortedMap<Integer, Lane> lanes = new TreeMap<>();
 
@@ -59,6 +60,9 @@ public final class ListConsumer implements ItemConsumer {
 
   /** Stands for the pause after a reply without further items, or is null if there is none. */
   private @Nullable Object pause;
+
+  /** How many of the items that were given back are still left for other workers to take. */
+  private int leftToOthers;
 
   private static final class Lane {
     final Set<Long> held = new HashSet<>();
@@ -77,11 +81,13 @@ public final class ListConsumer implements ItemConsumer {
    * Prepares to consume the list of a Job whose seal is durable.
    *
    * @param inputItems the number of submitted items, after which the found ones follow
+   * @param speculates whether an item may be given back for another worker's second attempt
    */
-  public ListConsumer(Ledger ledger, String uid, long inputItems) {
+  public ListConsumer(Ledger ledger, String uid, long inputItems, boolean speculates) {
     this.ledger = ledger;
     this.uid = uid;
     this.inputItems = inputItems;
+    this.speculates = speculates;
   }
 
   @Override
@@ -119,7 +125,8 @@ public final class ListConsumer implements ItemConsumer {
   }
 
   private synchronized LedgerRequest.@Nullable TakeListed nextRequest() {
-    int room = pause != null ? 0 : lanes.values().stream().mapToInt(Lane::room).sum();
+    boolean waits = pause != null || leftToOthers > 0;
+    int room = waits ? 0 : lanes.values().stream().mapToInt(Lane::room).sum();
     // A closed consumer cannot wait for a reply, because its ledger is about to be closed too.
     if ((asking && !closed) || (room == 0 && toReturn.isEmpty())) {
       return null;
@@ -173,11 +180,15 @@ public final class ListConsumer implements ItemConsumer {
   private void pauseFor(long millis) {
     Object begun = new Object();
     pause = begun;
+    after(millis, () -> pause = begun.equals(pause) ? null : pause);
+  }
+
+  private void after(long millis, Runnable change) {
     Executor later =
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
     later.execute(() -> {
       synchronized (this) {
-        pause = begun.equals(pause) ? null : pause;
+        change.run();
       }
       exchange();
     });
@@ -225,6 +236,11 @@ public final class ListConsumer implements ItemConsumer {
     public void giveBack(DeliveryId delivery) {
       if (settle(delivery)) {
         toReturn.add(delivery.tag());
+        if (speculates) {
+          // The next request would take the item again, before any other worker has asked.
+          leftToOthers++;
+          after(2 * POLL_MILLIS, () -> leftToOthers--);
+        }
       }
     }
 

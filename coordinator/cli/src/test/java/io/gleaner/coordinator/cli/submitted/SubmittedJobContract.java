@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli.submitted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
@@ -325,7 +324,6 @@ abstract class SubmittedJobContract {
 
   @Test
   void anotherWorkerOvertakesAStraggler() throws InterruptedException {
-    assumeTrue(size > SmallList.MAX_ITEMS, "The holder of a listed item takes it back at once.");
     Job job = job().speculate().submit();
     var _ = worker(blocks).handler(blocks).concurrency(1).start();
     awaitBlocked();
