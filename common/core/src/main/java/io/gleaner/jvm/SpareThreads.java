@@ -4,6 +4,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,7 @@ public final class SpareThreads implements AutoCloseable {
   private static final String IDLE_NAME = "gleaner-spare";
   private static final long KEEP_SECONDS = 30;
 
-  final ScheduledExecutorService timer =
-      DaemonThreads.newTimer(Thread.ofPlatform().name("gleaner-timer").daemon().factory());
+  final ScheduledExecutorService timer = DaemonThreads.newTimer(named("gleaner-timer"));
 
   private final ExecutorService pool =
       new ThreadPoolExecutor(
@@ -26,7 +26,14 @@ public final class SpareThreads implements AutoCloseable {
           KEEP_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          Thread.ofPlatform().name(IDLE_NAME).daemon().factory());
+          named(IDLE_NAME));
+
+  /**
+   * A request may start a thread that later runs handlers, which must not see its tenant or user.
+   */
+  private static ThreadFactory named(String name) {
+    return Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory();
+  }
 
   /** Runs a task as a new thread with this name and class loader would. Returns false if closed. */
   boolean run(String name, @Nullable ClassLoader loader, Runnable task) {
