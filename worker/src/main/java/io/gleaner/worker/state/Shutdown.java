@@ -63,13 +63,12 @@ final class Shutdown {
   }
 
   private static void returnIdleItem(WorkerDraft draft, InFlightItem item) {
-    if (item.awaitsSeal()) {
+    Phase phase = draft.session.view() == null ? Phase.ACTIVE : draft.session.view().phase();
+    // A failed Job refuses a commit, but keeps its lease, for which a retry would have to wait.
+    boolean wasRefused = phase == Phase.FAILED && item.outcome != null;
+    if (item.awaitsSeal() || wasRefused) {
       release(draft, item, true);
-      return;
-    }
-    boolean complete =
-        draft.session.view() != null && draft.session.view().phase() == Phase.COMPLETE;
-    if (complete && draft.lifetime.failure() == null) {
+    } else if (phase == Phase.COMPLETE && draft.lifetime.failure() == null) {
       // Every item of a complete Job is finished, so acknowledge it. The barrier before the
       // acknowledgement confirms that the Job's end is durable.
       Acknowledgements.settle(draft, item);
