@@ -73,7 +73,7 @@ final class Link implements AutoCloseable {
     this.keys = keys;
     this.options = pool.options;
     this.barriers = new BarrierHistory(keys, options);
-    this.unavailableReason = GleanerException.unreachable(options + " is not connected yet", null);
+    this.unavailableReason = pool.notConnectedYet;
   }
 
   /**
@@ -233,7 +233,7 @@ final class Link implements AutoCloseable {
   /** Closes this link without waiting. The listeners receive no further notifications. */
   @Override
   public void close() {
-    GleanerException reason = SessionPool.closedError();
+    GleanerException reason = pool.linkIsClosed;
     Attachment ended;
     synchronized (this) {
       closed = true;

@@ -33,6 +33,11 @@ final class SessionPool implements AutoCloseable {
   /** The sessions that are open or being opened. */
   private final Map<Host, CompletableFuture<RedisSession>> sessions = new ConcurrentHashMap<>();
 
+  /** Every link has these two reasons in its life, and a stack trace for each would be costly. */
+  final GleanerException notConnectedYet;
+
+  final GleanerException linkIsClosed = closedError();
+
   private final RedisErrors errors;
   private final ReplyTimeout timeout;
   private final AtomicInteger handshakeTimeouts = new AtomicInteger();
@@ -56,6 +61,7 @@ final class SessionPool implements AutoCloseable {
   SessionPool(NodeFinder nodes, ScheduledExecutorService timer, JobKeys first, boolean shared) {
     this.nodes = nodes;
     this.options = nodes.options();
+    this.notConnectedYet = GleanerException.unreachable(options + " is not connected yet", null);
     this.errors = new RedisErrors(options.toString());
     this.timeout = new ReplyTimeout(options.timeout());
     this.timer = timer;
