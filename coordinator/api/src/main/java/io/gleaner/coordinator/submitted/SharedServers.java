@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class SharedServers implements AutoCloseable {
   /** How many connections to the broker are kept for publishing, and how many for requests. */
   private static final int BROKER_POOL_SIZE = 4;
+
+  /** How many Jobs of a listing are read without waiting for a reply in between. */
+  private static final int READS_AT_ONCE = 50;
 
   private final Endpoints endpoints;
   private final SharedLedgers ledgers;
@@ -123,20 +127,35 @@ public final class SharedServers implements AutoCloseable {
     for (long next = Long.MAX_VALUE; next > 0 && jobs.size() < limit; ) {
       long before = next;
       JobIndex.Page page = retry.insist(() -> index().newestBefore(before));
-      for (JobIndex.Stamped each : page.entries()) {
-        JobIndex.Entry entry = each.entry();
-        if (jobs.size() < limit && pattern.matches(entry.job())) {
-          retry
-              .insist(() -> read(entry.job()))
-              .filter(job -> job.uid().equals(entry.uid()) && isVisible(job))
-              .ifPresent(jobs::add);
-        }
+      answered.run();
+      List<JobIndex.Entry> matching =
+          page.entries().stream()
+              .map(JobIndex.Stamped::entry)
+              .filter(entry -> pattern.matches(entry.job()))
+              .toList();
+      for (int from = 0; from < matching.size() && jobs.size() < limit; ) {
+        int count = Math.min(Math.min(READS_AT_ONCE, limit - jobs.size()), matching.size() - from);
+        List<JobIndex.Entry> batch = matching.subList(from, from + count);
+        jobs.addAll(retry.insist(() -> readVisible(batch)));
         answered.run();
+        from += count;
       }
       next = page.isFull() ? page.lastStamp() : 0;
     }
     jobs.sort(Comparator.comparingLong(JobSummary::createdAt).reversed());
     return List.copyOf(jobs);
+  }
+
+  private List<JobSummary> readVisible(List<JobIndex.Entry> entries) {
+    return entries.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                READS_AT_ONCE,
+                entry ->
+                    read(entry.job())
+                        .filter(job -> job.uid().equals(entry.uid()) && isVisible(job))))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /** Returns the ledger of the Job with this uid, which the caller closes. */
