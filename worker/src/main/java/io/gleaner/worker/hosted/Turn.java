@@ -211,7 +211,7 @@ final class Turn {
     if (abandoned) {
       throw new CancellationException();
     }
-    ready.leaveQuietly();
+    ready.logAsTurn();
     ready.tell(hosting.listeners().apply(who.job()));
     gate = hosting.handling().concurrency() > 1 ? ready.shareProcess() : null;
     ledger = connected;

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The inbox of the worker's thread, which holds events for the state machine and tasks of the
@@ -29,6 +30,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   private final Semaphore urgent = new Semaphore(0);
   private final Consumer<WorkerEvent> machine;
   private String lastProblem = "";
+  private volatile Level disconnectLevel = Level.WARN;
 
   Mailbox(Consumer<WorkerEvent> machine) {
     this.machine = machine;
@@ -110,9 +112,13 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
     changed();
   }
 
+  void logDisconnectsAt(Level level) {
+    disconnectLevel = level;
+  }
+
   @Override
   public void disconnected(String why) {
-    LEDGER_LOG.warn("{}", why);
+    LEDGER_LOG.atLevel(disconnectLevel).log("{}", why);
   }
 
   @Override

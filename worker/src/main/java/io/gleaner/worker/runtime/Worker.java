@@ -207,9 +207,11 @@ public final class Worker {
   }
 
   /**
-   * Logs the worker's exit only for debugging, because it is routine. Call it before {@link #run}.
+   * Logs the worker's exit and the loss of its ledger only for debugging. The first is routine for
+   * a turn, and its host reports the second once for all Jobs. Call it before {@link #run}.
    */
-  public void leaveQuietly() {
+  public void logAsTurn() {
+    mailbox.logDisconnectsAt(Level.DEBUG);
     exitLevel = Level.DEBUG;
   }
 
