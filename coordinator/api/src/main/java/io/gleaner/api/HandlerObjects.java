@@ -43,10 +43,8 @@ record HandlerObjects(Json json) {
   }
 
   private WorkHandler withParameters(SubmittedJob job, WorkHandler handler) {
-    return (context, item) ->
-        handler.handle(
-            new SubmittedContext(context, Parameters.stored(context.job(), job.parameters(), json)),
-            item);
+    Parameters parameters = Parameters.stored(job.name(), job.parameters(), json);
+    return (context, item) -> handler.handle(new SubmittedContext(context, parameters), item);
   }
 
   /** Another replica may have a newer version of the type, and so gets a chance. */

@@ -8,4 +8,4 @@ import io.gleaner.ledger.LedgerSpec;
  *
  * @param parameters the JSON that the submitter has stored with the Job, or no bytes
  */
-public record SubmittedJob(LedgerSpec spec, Bytes parameters) {}
+public record SubmittedJob(String name, LedgerSpec spec, Bytes parameters) {}

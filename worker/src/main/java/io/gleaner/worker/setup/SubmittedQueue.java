@@ -72,7 +72,7 @@ final class SubmittedQueue implements ItemConsumer {
       Optional<SubmittedJob> described =
           job.flatMap(it ->
               SubmittedInput.parametersOf(it, ledger)
-                  .map(json -> new SubmittedJob(it.spec(), json)));
+                  .map(json -> new SubmittedJob(it.job(), it.spec(), json)));
       if (described.isEmpty()) {
         return Optional.empty();
       }
