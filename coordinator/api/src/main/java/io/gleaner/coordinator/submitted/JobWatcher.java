@@ -264,7 +264,8 @@ public final class JobWatcher {
     }
     List<Watched> due =
         jobs.values().stream()
-            .filter(job -> System.nanoTime() - job.lookAt >= 0)
+            .filter(
+                job -> System.nanoTime() - job.lookAt >= 0 || job.progress.isSettledAt(job.entry))
             .sorted(Comparator.comparingLong(job -> job.entry.stamp()))
             .toList();
     GleanerException failure = null;
