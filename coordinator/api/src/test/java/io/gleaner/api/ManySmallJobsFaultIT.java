@@ -86,9 +86,11 @@ class ManySmallJobsFaultIT extends ClientFixture {
 
       runUntilDeleted("job-", JOBS, callers);
 
+      // Soft assertions generate classes, which would count as growth.
+      long growth = usedHeap() - heap;
       SoftAssertions softly = new SoftAssertions();
       softly.assertThat(startedThreads() - threads).as("started threads").isLessThan(100);
-      softly.assertThat(usedHeap() - heap).as("growth of the heap").isLessThan(MAX_HEAP_GROWTH);
+      softly.assertThat(growth).as("growth of the heap").isLessThan(MAX_HEAP_GROWTH);
       softly.assertThat(connectionsReceived(ledger)).isEqualTo(connections);
       softly.assertThat(brokerChurn()).isEqualTo(churn).endsWith("queues 0");
       softly.assertThat(lastingKeys(ledger)).isEqualTo(keys);
