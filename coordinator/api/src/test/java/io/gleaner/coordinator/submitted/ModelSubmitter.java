@@ -169,14 +169,12 @@ final class ModelSubmitter extends ModelProcess {
 
   @Override
   void onCrash() {
-    if (step instanceof Step own) {
-      step =
-          switch (own) {
-            case SUBMIT_BARRIER -> Step.SUBMIT;
-            case STORE_ENTRY, STORE_BARRIER -> Step.STORE;
-            case SEAL_BARRIER -> Step.SEAL;
-            default -> own;
-          };
+    if (step == Step.SUBMIT_BARRIER) {
+      step = Step.SUBMIT;
+    } else if (step == Step.STORE_ENTRY || step == Step.STORE_BARRIER) {
+      step = Step.STORE;
+    } else if (step == Step.SEAL_BARRIER) {
+      step = Step.SEAL;
     }
   }
 }
