@@ -169,12 +169,13 @@ final class ModelSubmitter extends ModelProcess {
 
   @Override
   void onCrash() {
-    if (step == Step.SUBMIT_BARRIER) {
-      step = Step.SUBMIT;
-    } else if (step == Step.STORE_ENTRY || step == Step.STORE_BARRIER) {
-      step = Step.STORE;
-    } else if (step == Step.SEAL_BARRIER) {
-      step = Step.SEAL;
+    if (step instanceof Step own) {
+      switch (own) {
+        case SUBMIT_BARRIER -> step = Step.SUBMIT;
+        case STORE_ENTRY, STORE_BARRIER -> step = Step.STORE;
+        case SEAL_BARRIER -> step = Step.SEAL;
+        default -> {}
+      }
     }
   }
 }

@@ -140,7 +140,7 @@ class StandstillFaultIT {
       for (Command command : commands) {
         awaitText(command.name(), command::err, trouble.pattern);
       }
-      awaitText("onNotice", () -> String.join("\n", notices), trouble.pattern);
+      awaitText("onNotice", () -> String.join("\n", notices), trouble.patternInJava);
       if (!startsEarly) {
         Scene.await("standstill()")
             .until(

@@ -16,6 +16,9 @@ final class Trouble {
   /** Text that every explanation of the cause contains, as a regular expression. */
   final String pattern;
 
+  /** What a Java program is told, which names methods in place of commands and options. */
+  String patternInJava;
+
   /** The options of {@code fill} and {@code run}. */
   String options = "";
 
@@ -33,6 +36,7 @@ final class Trouble {
 
   private Trouble(String pattern) {
     this.pattern = pattern;
+    this.patternInJava = pattern;
   }
 
   static Trouble of(Cause cause) {
@@ -114,6 +118,7 @@ final class Trouble {
 
   private static Trouble resultsWaiting() {
     Trouble trouble = new Trouble("--max-waiting-results");
+    trouble.patternInJava = "maxWaitingResultBytes";
     trouble.options = "--max-waiting-results 1";
     trouble.remedy = Trouble::followAdvice;
     return trouble;
@@ -121,6 +126,7 @@ final class Trouble {
 
   private static Trouble itemsWaiting() {
     Trouble trouble = new Trouble("HTTP 503.*gleaner cancel j --item 1,2");
+    trouble.patternInJava = "HTTP 503.*cancelItems\\(0, 1\\)";
     trouble.options = "--on-exit 75=Wait:100ms --retry-delay 100ms --tolerate-failed-items 2";
     trouble.before =
         scene -> {
