@@ -165,7 +165,7 @@ class PipeWatchTest {
         "cat <<END\n$(echo a)\nEND\necho b | cat",
         "echo `echo a | cat` | cat",
         "echo a | cat \\",
-        "echo $$ | cat >/dev/null && sh -c 'echo $(($$ - $0))' $$",
+        "echo $$ | cat >/dev/null && sh -c 'echo $(($$ == $0)) $(($PPID == $0))' $$",
         "# a comment\ntrue | true && echo done",
         "echo a | cat && # a comment",
         "echo a | # a comment\n cat | cat",
