@@ -38,8 +38,7 @@ public record EarlierJob(
         // Another run may have replaced the Job in the meantime.
         if (session.uid().equals(stored.get().uid())) {
           session.lead();
-          queue.admin().delete();
-          session.delete();
+          session.delete(queue);
         }
       }
     }

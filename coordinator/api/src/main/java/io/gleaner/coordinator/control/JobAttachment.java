@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
@@ -169,16 +170,17 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   }
 
   /**
-   * Deletes the Job from the ledger, which stops its workers. Its queue and its state folder are
-   * left to the caller.
+   * Deletes the Job from its servers, which stops its workers. Its state folder is left to the
+   * caller.
    *
    * @param force whether to delete a Job that has registered workers
+   * @return false if the Job went away while this process waited for its lead
    */
-  public void delete(boolean force) {
+  public boolean delete(boolean force) {
     if (session.spec().isSubmitted()) {
       requireNoTurn(force);
       deleteSubmitted(/* waits= */ !force);
-      return;
+      return true;
     }
     Installation.of(servers.caller().env())
         .ifPresent(here -> {
@@ -201,9 +203,14 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
     stopLeftovers("the Job was deleted");
     warnOfQueuedRun("It will start the Job anew.");
     List<ResultPlace> places = ResultPlace.of(session);
-    session.delete();
+    try (QueueAccess queue = servers.queue("delete")) {
+      if (!session.delete(queue)) {
+        return false;
+      }
+    }
     JobFiles files = servers.files(session.uid());
     places.forEach(place -> files.deleteHiddenFilesAt(place.log()));
+    return true;
   }
 
   /**

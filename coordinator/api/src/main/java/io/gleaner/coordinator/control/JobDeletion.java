@@ -2,7 +2,6 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
@@ -58,15 +57,7 @@ public final class JobDeletion {
       }
       release.run();
       // A retry may have reopened the Job while another process led it.
-      if (!session.tryToLead() || !stop(session)) {
-        return false;
-      }
-      // Queues have no uid, so they are deleted while this Job still keeps others from its name.
-      try (QueueAccess queue = servers.queue(ROLE)) {
-        queue.admin().delete();
-      }
-      job.delete(/* force= */ true);
-      return true;
+      return session.tryToLead() && stop(session) && job.delete(/* force= */ true);
     }
   }
 

@@ -217,8 +217,7 @@ final class ReplacedJob implements AutoCloseable {
       handOnSuspension();
     }
     SavedResults.mark(files);
-    queue.admin().delete();
-    session.delete();
+    session.delete(queue);
     hidden.forEach(place -> files.deleteHiddenFilesAt(place.log()));
   }
 

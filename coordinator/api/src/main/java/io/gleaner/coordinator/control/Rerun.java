@@ -263,8 +263,7 @@ public final class Rerun {
           existing.handOnSuspension();
         }
         leave(revision, kept, files, draft, next);
-        queue.admin().delete();
-        session.delete();
+        session.delete(queue);
         tell(report, notices);
         return next;
       }

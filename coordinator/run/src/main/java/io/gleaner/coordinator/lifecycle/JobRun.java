@@ -374,7 +374,7 @@ public final class JobRun implements AutoCloseable {
       addDestinations(owner, openLog(owner));
     } catch (RuntimeException e) {
       if (session().opened().created()) {
-        session().delete();
+        pipeline.deleteJob();
       }
       throw e;
     }
@@ -428,8 +428,7 @@ public final class JobRun implements AutoCloseable {
     if (adopted != null) {
       discard.set(true);
     } else {
-      pipeline.deleteQueue();
-      session().delete();
+      pipeline.deleteJob();
     }
   }
 
@@ -728,8 +727,7 @@ public final class JobRun implements AutoCloseable {
   private void leave(RunOwner owner) {
     try {
       if (discard.get()) {
-        pipeline.deleteQueue();
-        session().delete();
+        pipeline.deleteJob();
         return;
       }
     } catch (GleanerException e) {

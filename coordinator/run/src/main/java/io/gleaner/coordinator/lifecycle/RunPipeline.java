@@ -420,7 +420,7 @@ final class RunPipeline {
     }
   }
 
-  void deleteQueue() {
-    queue.admin().delete();
+  void deleteJob() {
+    session.delete(queue);
   }
 }

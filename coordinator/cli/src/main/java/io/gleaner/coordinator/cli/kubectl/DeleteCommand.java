@@ -10,6 +10,7 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.StateLock;
@@ -22,13 +23,11 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -248,32 +247,35 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   private void deleteRun(JobServers servers) {
     JobName name = servers.job();
     servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
-    Optional<JobSummary> job = servers.summary("delete", new StopSignal());
-    boolean there = job.isPresent();
-    if (there) {
-      // The ledger is deleted first, which stops the workers. If the command is killed before the
-      // queues are gone, repeating it deletes them.
+    if (servers.summary("delete", new StopSignal()).isPresent()) {
       try (JobAttachment attached = servers.attach("delete")) {
-        attached.delete(force);
+        if (!attached.delete(force)) {
+          deleteOrphanedQueues(servers);
+        }
       }
-    } else {
-      servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
-      // Without configured servers or a folder, these are the coordinator's servers, where no run
-      // can have left queues.
-      if (endpoints().isEmpty() && !folder(name).exists()) {
-        require(ignoreNotFound, "There is no job " + name + ".");
-        return;
+      context.say("job " + name + " is deleted.");
+      return;
+    }
+    servers.requireNotApplied("delete", Kind.JOB, Kind.CRON_JOB);
+    // Without configured servers or a folder, these are the coordinator's servers, where no run
+    // can have left queues.
+    if (endpoints().isEmpty() && !folder(name).exists()) {
+      require(ignoreNotFound, "There is no job " + name + ".");
+      return;
+    }
+    deleteOrphanedQueues(servers);
+    context.say("there is no job " + name + " in the ledger; its queues, if any, are deleted.");
+  }
+
+  /** Throws if a new Job has taken the name, so that its state folder is not deleted either. */
+  private static void deleteOrphanedQueues(JobServers servers) {
+    try (LedgerCalls ledger = servers.ledger("delete", new StopSignal());
+        QueueAccess queue = servers.queue("delete")) {
+      if (!queue.deleteIfOrphaned(ledger)) {
+        throw GleanerException.permanent(
+            "A new Job named %s was created while this command ran, and is left alone. To delete it too, repeat the command."
+                .formatted(servers.job()));
       }
     }
-    // A submitted Job has deleted its own queues, and may not need the broker at all.
-    if (job.flatMap(JobSummary::submission).isEmpty()) {
-      try (QueueAccess queue = servers.queue("delete")) {
-        queue.admin().delete();
-      }
-    }
-    context.say(
-        there
-            ? "job " + name + " is deleted."
-            : "there is no job " + name + " in the ledger; its queues, if any, are deleted.");
   }
 }

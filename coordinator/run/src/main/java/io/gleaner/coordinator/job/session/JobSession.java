@@ -497,9 +497,22 @@ public final class JobSession implements AutoCloseable {
     return reply;
   }
 
-  /** Durably deletes the Job. It is not an error if the Job no longer exists. */
-  public void delete() {
+  /**
+   * Waits for the lead, and deletes the Job's queues and then, durably, the Job. Queues are named
+   * after the Job but have no uid, so they must go while this Job still keeps others from its name.
+   * A submitted Job has queues with ids of their own, and is deleted by {@code JobRemoval}.
+   *
+   * @return false if the Job was gone already, in which case nothing is deleted
+   */
+  public boolean delete(QueueAccess queue) {
+    if (!leadership.acquireAgain()) {
+      return false;
+    }
+    // The broker may take longer than the lead lasts.
+    leadership.keep();
+    queue.admin().delete();
     var _ = durably(() -> leadership.send(LedgerRequest.Delete::new));
+    return true;
   }
 
   /** See {@link LedgerCalls#durably}. */

@@ -91,6 +91,15 @@ final class Leadership implements AutoCloseable {
     return held;
   }
 
+  /**
+   * Works like {@link #acquire}, but asks the ledger even if this process has a token, which may
+   * have expired unnoticed. Returns false if the Job no longer exists.
+   */
+  boolean acquireAgain() {
+    token.set(0);
+    return acquire() != 0;
+  }
+
   /** Returns whether this process has ever found another one leading the Job. */
   boolean hasWaited() {
     return waited;

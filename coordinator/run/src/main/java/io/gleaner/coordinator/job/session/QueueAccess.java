@@ -98,6 +98,20 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
     }
   }
 
+  /**
+   * Deletes the queues that have outlived their Job, as when Redis has lost its data. Returns false
+   * and deletes nothing if a Job has their name.
+   */
+  public boolean deleteIfOrphaned(LedgerCalls calls) {
+    // Connecting can take long, so the ledger is read afterwards.
+    admin.connect();
+    if (calls.read(LedgerReading::summary).isPresent()) {
+      return false;
+    }
+    admin.delete();
+    return true;
+  }
+
   /** Opens a publisher that waits for room in a full queue for as long as workers can make some. */
   public ItemPublisher waitingPublisher(JobSession session, StopToken stopToken) {
     ItemPublisher publisher = publishers.open(session.uid(), /* awaitsRoom= */ true);

@@ -31,24 +31,23 @@ final class AppliedJobHome implements JobHome, JobHome.Servers {
   }
 
   /**
-   * Deletes the Job of an object from the ledger, which also stops workers that this coordinator
-   * does not know, and then its queue. It leaves both alone if the name now belongs to another Job.
+   * Deletes the Job of an object with its queues, which also stops workers that this coordinator
+   * does not know. It deletes nothing if the name now belongs to another Job.
    */
   static void delete(
       WorkQueueContext context, JobName job, String uid, StopToken stop, Notices notices) {
-    try (LedgerCalls calls = context.servers().ledger(job, stop, notices)) {
+    try (LedgerCalls calls = context.servers().ledger(job, stop, notices);
+        QueueAccess queue = context.servers().queue(job, notices)) {
       Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
-      if (!found.orElse(uid).equals(uid)) {
-        return;
-      }
-      if (found.isPresent()) {
+      if (found.isEmpty()) {
+        queue.deleteIfOrphaned(calls);
+      } else if (found.get().equals(uid)) {
         try (JobSession last = JobSession.attach(calls, job, context.holder())) {
-          last.delete();
+          if (last.uid().equals(uid)) {
+            last.delete(queue);
+          }
         }
       }
-    }
-    try (QueueAccess queue = context.servers().queue(job, notices)) {
-      queue.admin().delete();
     }
   }
 
