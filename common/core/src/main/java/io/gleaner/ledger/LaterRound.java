@@ -27,7 +27,7 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
 
   /** Returns whether a Job is one that a round can follow. */
   public static boolean mayFollow(JobSummary job) {
-    return job.ended() && !LedgerParameters.of(job.spec()).input().messageLog().isEmpty();
+    return job.ended() && LedgerParameters.of(job.spec()).input().messages().isPresent();
   }
 
   /** Returns a Job as users see it, which is unfinished while a round follows it. */

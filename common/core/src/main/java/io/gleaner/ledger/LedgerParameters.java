@@ -38,34 +38,6 @@ public final class LedgerParameters {
   }
 
   /**
-   * How a Job reads its input, and what it has inherited from the Job that it replaced.
-   *
-   * @param cleaned whether the items are cleaned automatically
-   * @param slots the parallelism over which the input was divided, or 0
-   * @param updated whether an update has made the Job
-   * @param lineage the uid of the first Job whose checkpoints this one may use, or empty
-   * @param kept how many done items of the list an update has left out of the Job
-   * @param work the {@link Provenance#inheritance} from the earlier Job, or empty
-   * @param redo whether {@code fill --redo-all} has made the Job
-   * @param messageLog the id of the message log that is the Job's list, or empty
-   * @param round the last round of that log in the list
-   * @param zones whether the Java API writes the time zones in JSON items
-   * @param strict whether the input rules of the releases after 0.7.0 apply
-   */
-  public record Input(
-      boolean cleaned,
-      int slots,
-      boolean updated,
-      String lineage,
-      long kept,
-      String work,
-      boolean redo,
-      String messageLog,
-      int round,
-      boolean zones,
-      boolean strict) {}
-
-  /**
    * How a Job sorts its items.
    *
    * @param by the template that gives an item's weight
@@ -207,9 +179,9 @@ public final class LedgerParameters {
   }
 
   /** Returns how the Job reads its input. What is not stored is false, 0 or empty. */
-  public Input input() {
+  public InputRule input() {
     JsonMembers input = members.object(INPUT);
-    return new Input(
+    return new InputRule(
         input.isTrue("cleaned"),
         (int) input.number("slots"),
         input.isTrue("updated"),
@@ -217,15 +189,14 @@ public final class LedgerParameters {
         input.number("kept"),
         input.text("work").orElse(""),
         input.isTrue("redo"),
-        input.text("messageLog").orElse(""),
-        (int) input.number("round"),
+        new MessageMark(input.text("messageLog").orElse(""), (int) input.number("round")),
         input.isTrue("zones"),
         input.isTrue("strict"));
   }
 
   /** Sets how the Job reads its input. */
-  public LedgerParameters withInput(Input input) {
-    boolean takesMessages = !input.messageLog().isEmpty();
+  public LedgerParameters withInput(InputRule input) {
+    boolean takesMessages = input.messages().isPresent();
     JsonMembers object =
         members
             .object(INPUT)
@@ -240,9 +211,9 @@ public final class LedgerParameters {
             .keepIf("work", !input.work().isEmpty())
             .with("redo", input.redo())
             .keepIf("redo", input.redo())
-            .with("messageLog", input.messageLog())
+            .with("messageLog", input.messages().log())
             .keepIf("messageLog", takesMessages)
-            .with("round", input.round())
+            .with("round", input.messages().round())
             .keepIf("round", takesMessages)
             .with("zones", input.zones())
             .keepIf("zones", input.zones())

@@ -196,7 +196,7 @@ public record Provenance(
     LedgerParameters job = LedgerParameters.of(spec);
     boolean isExempt =
         spec.discardsResults()
-            || !job.input().messageLog().isEmpty()
+            || job.input().messages().isPresent()
             || (run.isPresent() && job.hasHandler())
             || allWork().stream().anyMatch(Work::isObject);
     List<Work> compared =

@@ -2,7 +2,6 @@ package io.gleaner.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.ledger.LedgerParameters.Input;
 import io.gleaner.ledger.LedgerParameters.Order;
 import java.util.List;
 import java.util.Random;
@@ -11,8 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LedgerParametersTest {
-  private static final Input INPUT =
-      new Input(true, 4, true, "u1", 7, "a b c;", true, "log", 2, false, false);
+  private static final InputRule INPUT =
+      new InputRule(
+          true, 4, true, "u1", 7, "a b c;", true, new MessageMark("log", 2), false, false);
   private static final Installation HERE = new Installation("ns", "id", "");
   private static final String STORED =
       """
@@ -42,7 +42,8 @@ class LedgerParametersTest {
 
   @Test
   void leavesOutWhatEarlierReleasesLeftOut() {
-    Input plain = new Input(true, 0, false, "", 0, "", false, "", 0, false, false);
+    InputRule plain =
+        new InputRule(true, 0, false, "", 0, "", false, MessageMark.NONE, false, false);
 
     assertThat(LedgerParameters.ofItems("lines").withInput(INPUT).withInput(plain).text())
         .isEqualTo(

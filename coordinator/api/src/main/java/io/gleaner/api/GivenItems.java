@@ -1,9 +1,9 @@
 package io.gleaner.api;
 
 import io.gleaner.coordinator.control.ListInput;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.Notices;
+import io.gleaner.ledger.InputRule;
 
 /** The items of a builder, as the list that is compared with a Job's earlier results. */
 final class GivenItems implements ListInput {

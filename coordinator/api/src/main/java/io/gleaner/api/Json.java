@@ -16,7 +16,7 @@ final class Json {
   /** For Jobs that are started or filled. */
   static final Json SORTED = new Json(() -> OwnConversions.SORTED);
 
-  /** For such Jobs whose input rule has no {@link io.gleaner.coordinator.input.InputRule#zones}. */
+  /** For such Jobs whose input rule has no {@link io.gleaner.ledger.InputRule#zones}. */
   static final Json WITHOUT_ZONES = new Json(() -> OwnConversions.WITHOUT_ZONES);
 
   /** For the items of Jobs that 0.7.0 has submitted. */

@@ -2,12 +2,12 @@ package io.gleaner.api;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.control.MessageList;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.messages.MessageSource;
 import io.gleaner.coordinator.messages.Until;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.notation.JobName;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.description.JobPolicy;
@@ -10,6 +9,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.ColumnRecord;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;

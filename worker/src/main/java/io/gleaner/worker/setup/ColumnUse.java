@@ -48,7 +48,7 @@ public record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices n
   }
 
   private static boolean takesMessages(LedgerParameters job) {
-    return !job.input().messageLog().isEmpty();
+    return job.input().messages().isPresent();
   }
 
   /**

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.Optional;

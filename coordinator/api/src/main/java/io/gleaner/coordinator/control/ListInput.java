@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.ledger.InputRule;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -2,13 +2,13 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.FillRequest.Flag;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.amqp.QueueType;

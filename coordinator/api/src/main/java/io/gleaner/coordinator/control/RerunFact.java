@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;

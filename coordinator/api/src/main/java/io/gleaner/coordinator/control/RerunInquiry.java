@@ -2,13 +2,13 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.command.CommandReading;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.ChoiceNeededException;
@@ -16,6 +15,7 @@ import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;

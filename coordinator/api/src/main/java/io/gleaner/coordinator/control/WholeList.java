@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.OtherInputException;
@@ -12,6 +11,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerReply;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.Observation;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
@@ -11,7 +12,6 @@ import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,39 +25,29 @@ import org.slf4j.event.Level;
  */
 final class JobAudit {
   private static final Logger LOG = LoggerFactory.getLogger(JobAudit.class);
-  private static final long CHECK_INTERVAL_MILLIS = 3_000;
-  private static final long DIAGNOSIS_INTERVAL_MILLIS = 10_000;
 
   private final SharedServers servers;
-  private final List<Long> progress;
+  private final Observation observation = new Observation();
   private final Supplier<QueueAccess> queue;
   private final LostItemsCheck lost;
-  private volatile long checkedAt;
-  private long diagnosedAt;
   private volatile Optional<Standstill> standstill = Optional.empty();
 
   /** Begins to watch a Job in this state. */
   JobAudit(SharedServers servers, JobSummary job) {
     this.servers = servers;
-    this.progress = progressOf(job);
     long queues = job.submission().orElseThrow().queues();
     this.queue = () -> servers.queue(job, queues, Notices.NONE);
     this.lost = LostItemsCheck.ofSubmitted(queue);
-    this.checkedAt = job.now();
-    this.diagnosedAt = job.now();
-  }
-
-  private static List<Long> progressOf(JobSummary job) {
-    return List.of(job.generation(), job.done(), job.failed());
+    observation.note(job, job.now());
   }
 
   /** Returns whether no item has ended since this audit began. */
   boolean appliesTo(JobSummary job) {
-    return !job.ended() && !job.view().suspended() && progress.equals(progressOf(job));
+    return !job.ended() && !job.view().suspended() && observation.isUnchanged(job);
   }
 
   boolean isDue(JobSummary job) {
-    return job.now() - checkedAt >= CHECK_INTERVAL_MILLIS;
+    return observation.isLookDue(job.now());
   }
 
   Optional<Standstill> standstill() {
@@ -65,7 +55,7 @@ final class JobAudit {
   }
 
   void check(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
-    checkedAt = job.now();
+    observation.note(job, job.now());
     if (!job.hasList()) {
       putBackReturned(job);
     }
@@ -78,8 +68,7 @@ final class JobAudit {
           job.job(),
           job.unfinished());
       var _ = ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
-    } else if (job.now() - diagnosedAt >= DIAGNOSIS_INTERVAL_MILLIS) {
-      diagnosedAt = job.now();
+    } else if (observation.hasLasted(job.now())) {
       diagnose(job, ledger, listener);
     }
   }
@@ -92,7 +81,7 @@ final class JobAudit {
             "Put back {} that the broker had taken out of the queue of Job {}, probably because of a policy.",
             Texts.count(moved, "message"),
             job.job());
-        diagnosedAt = job.now();
+        observation.restart(job.now());
       }
     } catch (GleanerException e) {
       // The other checks report a queue that is missing or does not answer.
@@ -101,7 +90,7 @@ final class JobAudit {
   }
 
   private void diagnose(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
-    Optional<Standstill> found = servers.facts(ledger, job).diagnose(job);
+    Optional<Standstill> found = observation.diagnose(servers.facts(ledger, job), job, job.now());
     if (found.map(it -> it.cause() == Cause.NO_WORKER).orElse(job.responsiveWorkers().isEmpty())) {
       // The Job is only between two turns, which says nothing about what the last one has found.
       return;

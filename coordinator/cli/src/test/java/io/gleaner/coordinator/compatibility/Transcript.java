@@ -2,8 +2,8 @@ package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.ledger.InputRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

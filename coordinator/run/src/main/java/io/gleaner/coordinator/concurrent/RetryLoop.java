@@ -83,6 +83,15 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
         });
   }
 
+  /** Returns the error that made a stopped loop give up. Any other error is returned as it is. */
+  public static GleanerException reasonFor(GleanerException error) {
+    return error instanceof StoppedException
+            && error.getSuppressed().length > 0
+            && error.getSuppressed()[0] instanceof GleanerException reason
+        ? reason
+        : error;
+  }
+
   public static String sentence(GleanerException e) {
     String text = String.valueOf(e.getMessage());
     String whole = text.isEmpty() || text.endsWith(".") ? text : text + ".";

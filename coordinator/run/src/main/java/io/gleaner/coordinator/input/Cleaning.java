@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.input;
 
+import io.gleaner.ledger.InputRule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,6 +5,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

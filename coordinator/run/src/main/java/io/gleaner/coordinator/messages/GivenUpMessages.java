@@ -2,7 +2,6 @@ package io.gleaner.coordinator.messages;
 
 import static io.gleaner.coordinator.job.session.NumberedNotes.indexIn;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -15,6 +14,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.DeadLetter;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
@@ -9,6 +8,7 @@ import io.gleaner.disk.LineReader;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

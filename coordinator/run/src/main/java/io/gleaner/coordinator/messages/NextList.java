@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -8,6 +7,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.BitSet;

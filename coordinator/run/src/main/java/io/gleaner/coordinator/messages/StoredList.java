@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Optional;

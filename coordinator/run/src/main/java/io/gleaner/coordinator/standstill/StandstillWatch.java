@@ -29,7 +29,7 @@ public final class StandstillWatch implements AutoCloseable {
 
   private final FactReader reader;
   private final Notices notices;
-  private final Observation observation;
+  private final Observation observation = new Observation();
   private final Announcements announcements = new Announcements();
   private final AtomicBoolean started = new AtomicBoolean();
   private final StopSignal closed = new StopSignal();
@@ -46,7 +46,6 @@ public final class StandstillWatch implements AutoCloseable {
   public StandstillWatch(FactReader reader, Notices notices) {
     this.reader = reader;
     this.notices = notices;
-    this.observation = new Observation(reader);
   }
 
   /** Starts watching, unless this watch has already started. */
@@ -111,7 +110,7 @@ public final class StandstillWatch implements AutoCloseable {
 
   private void look(JobSummary job) {
     isOver = job.view().isOver();
-    Facts facts = observation.next(job, nowMillis());
+    Facts facts = observation.next(reader, job, nowMillis());
     show(Diagnosis.of(facts, reader.frontEnd()), facts.unchangedMillis().orElseThrow());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.InputRule;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.ledger.InputRule;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.input.ValueSource.Content;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.InputRule;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.Charset;
 import java.util.Arrays;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Columns;
+import io.gleaner.ledger.InputRule;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.Set;

@@ -40,7 +40,7 @@ class DiagnosisTest {
   private final MemoryServers servers = new MemoryServers();
   private final LedgerCalls ledger = servers.connect();
   private final FactReader reader = new FactReader(ledger, this::lookAtQueue, job -> "");
-  private final Observation observation = new Observation(reader);
+  private final Observation observation = new Observation();
   private final Announcements announcements = new Announcements();
   private final List<LedgerRequest.Held> held = new ArrayList<>();
   private QueueState queue = new QueueState.Counted(new QueueAdmin.Depth(3, 0, 0));
@@ -412,7 +412,7 @@ class DiagnosisTest {
       if (worker != null && watchedMillis % 5_000 == 0) {
         var _ = ledger.send(new LedgerRequest.Renew(worker, held, true, job.view().epoch()));
       }
-      Facts facts = observation.next(job, watchedMillis);
+      Facts facts = observation.next(reader, job, watchedMillis);
       announcements
           .next(Diagnosis.of(facts), facts.unchangedMillis().orElseThrow(), watchedMillis)
           .ifPresent(notices::add);

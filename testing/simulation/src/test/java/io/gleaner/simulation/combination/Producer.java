@@ -1,10 +1,10 @@
 package io.gleaner.simulation.combination;
 
 import io.gleaner.coordinator.control.MessageList;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.messages.MessageSource;
 import io.gleaner.coordinator.messages.Until;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.queue.amqp.RealBroker;
 import io.gleaner.queue.amqp.UserQueue;
 import java.net.URI;

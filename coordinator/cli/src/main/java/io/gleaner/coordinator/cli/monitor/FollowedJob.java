@@ -21,7 +21,8 @@ import java.util.function.Function;
 final class FollowedJob implements AutoCloseable {
   private final LedgerCalls ledger;
   private final String uid;
-  private final Observation observation;
+  private final FactReader reader;
+  private final Observation observation = new Observation();
   private final JobSpeed speed = new JobSpeed();
   private JobSummary latest;
 
@@ -38,7 +39,7 @@ final class FollowedJob implements AutoCloseable {
     latest = job;
     uid = job.uid();
     ledger = servers.ledger(job.job(), uid, Monitor.noRetry(notices));
-    observation = new Observation(new FactReader(ledger, () -> queue.apply(latest), found -> ""));
+    reader = new FactReader(ledger, () -> queue.apply(latest), found -> "");
   }
 
   /** Returns the Job's state, or nothing if it has been deleted or replaced. */
@@ -58,7 +59,7 @@ final class FollowedJob implements AutoCloseable {
           OptionalDouble.empty());
     }
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    Optional<Standstill> standstill = Diagnosis.of(observation.next(job, now));
+    Optional<Standstill> standstill = Diagnosis.of(observation.next(reader, job, now));
     return MonitoredJob.of(new WatchedJob(job, standstill), speed.update(now, job, standstill));
   }
 

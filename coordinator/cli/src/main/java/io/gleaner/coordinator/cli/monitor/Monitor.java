@@ -3,10 +3,10 @@ package io.gleaner.coordinator.cli.monitor;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.submitted.ServerProbe;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -51,8 +51,8 @@ final class Monitor implements AutoCloseable {
 
   private final SharedServers servers;
   private final Caller caller;
-  private final ServerHealth ledger;
-  private final ServerHealth broker;
+  private final ServerProbe ledger;
+  private final ServerProbe broker;
   private final StopSignal closed = new StopSignal();
   private final Set<String> wanted = ConcurrentHashMap.newKeySet();
   private final Map<String, FollowedJob> followed = new HashMap<>();
@@ -69,27 +69,39 @@ final class Monitor implements AutoCloseable {
   Monitor(SharedServers servers, Caller caller) {
     this.servers = servers;
     this.caller = caller;
-    this.ledger = new ServerHealth("the ledger", caller);
-    this.broker = new ServerHealth("the broker", caller);
+    this.ledger = probe("the ledger", this::readRound, caller);
+    this.broker = probe("the broker", servers::checkBroker, caller);
+  }
+
+  private static ServerProbe probe(String server, Runnable request, Notices notices) {
+    return new ServerProbe(
+        server,
+        request,
+        problem ->
+            notices.say(
+                problem.isEmpty()
+                    ? server + " answers again."
+                    : "%s is not available, and the monitor keeps trying. %s"
+                        .formatted(server, problem)));
   }
 
   /** Reads the Jobs once. It throws a configuration error, but only notes an outage. */
   void start() {
-    broker.checkAtStart(servers::checkBroker);
-    ledger.checkAtStart(this::readRound);
+    broker.checkAtStart();
+    ledger.checkAtStart();
     // A connection to the broker may take long to fail, which must not delay the rounds.
-    Background.repeat("monitor-broker", INTERVAL, closed, () -> broker.check(servers::checkBroker));
+    Background.repeat("monitor-broker", INTERVAL, closed, broker::check);
   }
 
   /** Brings the snapshot up to date, or notes an outage. Call it once in each {@link #INTERVAL}. */
   void refresh() {
-    ledger.check(this::readRound);
+    ledger.check();
   }
 
   /** Returns what is known now, without waiting. */
   Snapshot snapshot() {
     Reading last = reading;
-    return new Snapshot(last.jobs, last.at, ledger.error(), broker.error());
+    return new Snapshot(last.jobs, last.at, ledger.lastProblem(), broker.lastProblem());
   }
 
   /** Reads a Job in the next round, instead of waiting for a scan to notice that it has changed. */
@@ -102,19 +114,10 @@ final class Monitor implements AutoCloseable {
     return new RetryLoop(Duration::isZero, notices);
   }
 
-  /** Returns the error that made a call under {@link #noRetry} give up. */
-  static GleanerException reasonFor(GleanerException error) {
-    return error instanceof StoppedException
-            && error.getSuppressed().length > 0
-            && error.getSuppressed()[0] instanceof GleanerException reason
-        ? reason
-        : error;
-  }
-
   private void readRound() {
     // Without any open Job, nothing else would notice an outage before the next scan.
     servers.ledgers().check();
-    if (scanDue.requested() || !ledger.error().isEmpty()) {
+    if (scanDue.requested() || !ledger.lastProblem().isEmpty()) {
       scan();
     }
     queueWasSilent = false;
@@ -124,7 +127,8 @@ final class Monitor implements AutoCloseable {
       try {
         read(name);
       } catch (RuntimeException e) {
-        if (e instanceof GleanerException known && reasonFor(known).kind() == ErrorKind.TRANSIENT) {
+        if (e instanceof GleanerException known
+            && RetryLoop.reasonFor(known).kind() == ErrorKind.TRANSIENT) {
           throw e;
         }
         // A damaged Job keeps the row that the scan has given it, and must not hide the others.
@@ -199,7 +203,7 @@ final class Monitor implements AutoCloseable {
   }
 
   private QueueState queueState(JobSummary job) {
-    String error = broker.error();
+    String error = broker.lastProblem();
     if (!error.isEmpty()) {
       return new QueueState.Unreachable(error);
     }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.monitor;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.manage.AttachedOverview;
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -139,7 +140,7 @@ final class MonitorPage implements PageSource, AutoCloseable {
     try {
       return question.apply(reader(summary(new JobName(at))));
     } catch (StoppedException e) {
-      throw Monitor.reasonFor(e);
+      throw RetryLoop.reasonFor(e);
     }
   }
 

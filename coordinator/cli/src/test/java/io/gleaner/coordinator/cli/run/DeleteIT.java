@@ -41,7 +41,8 @@ class DeleteIT {
 
   @Test
   void aJobThatTakesTheNameAsSoonAsItIsFreeKeepsItsQueue() {
-    fillElsewhere("old\n");
+    // A queue that still had messages would keep the next fill from starting.
+    assertThat(elsewhere("", "fill", "--job", JOB, "--no-seal")).as("%s", said).isZero();
 
     int code = delete(this::fillElsewhereIfTheNameIsFree);
     fillElsewhereIfTheNameIsFree();

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.job.description;
 
 import io.gleaner.command.CommandReading;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;

@@ -5,10 +5,9 @@ import static io.gleaner.settings.JobSettings.HANDLER;
 import static io.gleaner.settings.JobSettings.OUTPUT;
 import static io.gleaner.settings.JobSettings.STDIN;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
-import io.gleaner.coordinator.input.MessageMark;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
@@ -70,39 +69,14 @@ public final class JobParameters {
 
   /** Adds a Job's input rule to its parameters. {@link InputRule#RAW} leaves them unchanged. */
   public static String withInputRule(String parameters, InputRule rule) {
-    if (rule.equals(InputRule.RAW)) {
-      return parameters;
-    }
-    LedgerParameters.Input input =
-        new LedgerParameters.Input(
-            rule.cleaned(),
-            rule.slots(),
-            rule.updated(),
-            rule.lineage(),
-            rule.kept(),
-            rule.work(),
-            rule.redo(),
-            rule.messages().log(),
-            rule.messages().round(),
-            rule.zones(),
-            rule.strict());
-    return LedgerParameters.parse(parameters).withInput(input).text();
+    return rule.equals(InputRule.RAW)
+        ? parameters
+        : LedgerParameters.parse(parameters).withInput(rule).text();
   }
 
   /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
   public static InputRule inputRule(String parameters) {
-    LedgerParameters.Input input = LedgerParameters.parse(parameters).input();
-    return new InputRule(
-        input.cleaned(),
-        input.slots(),
-        input.updated(),
-        input.lineage(),
-        input.kept(),
-        input.work(),
-        input.redo(),
-        new MessageMark(input.messageLog(), input.round()),
-        input.zones(),
-        input.strict());
+    return LedgerParameters.parse(parameters).input();
   }
 
   /** Returns whether a Job takes its items from the messages of a queue. */

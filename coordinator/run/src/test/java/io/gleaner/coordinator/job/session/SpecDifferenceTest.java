@@ -2,13 +2,13 @@ package io.gleaner.coordinator.job.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.JobSettings;

@@ -3,11 +3,11 @@ package io.gleaner.coordinator.job.sources;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.command.ArrayIndexUse;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables.Place;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.input.FileItemSource;
-import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.service.client.KeptItems;
@@ -13,6 +12,7 @@ import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.service.objects.Json;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
 import java.io.IOException;

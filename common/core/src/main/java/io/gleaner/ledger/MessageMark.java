@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.input;
+package io.gleaner.ledger;
 
 /**
  * Names the part of a message log that is a Job's list.

@@ -1,15 +1,15 @@
-package io.gleaner.coordinator.input;
+package io.gleaner.ledger;
 
 /**
  * What a Job remembers about reading its input, so that every later run cuts the same items from
  * it. The next Job of an {@code --update} inherits it.
  *
- * @param cleaned whether automatic {@link Cleaning} applies
+ * @param cleaned whether the input is cleaned automatically
  * @param slots the parallelism over which the input was divided, or 0 if that plays no part
  * @param updated whether the Job continues an earlier Job of the same name
  * @param lineage the uid of the first Job whose checkpoints this one may use, or empty for its own
  * @param kept how many done items of the list an update has left out of the Job
- * @param work the {@link io.gleaner.ledger.Provenance#inheritance} from the earlier Job
+ * @param work the {@link Provenance#inheritance} from the earlier Job
  * @param redo whether {@code fill --redo-all} has made the Job
  * @param messages the part of a message log that is the Job's list, if it takes messages
  * @param zones whether the Java API writes the time zones in JSON items, which 0.6.0 left out
