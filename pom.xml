@@ -57,12 +57,15 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</argLine>
     <!-- A module's test classes share one process, four at a time. One that needs the process for itself says @Isolated. -->
     <gleaner.test.concurrent>true</gleaner.test.concurrent>
+    <!-- A test with a timeout gets a thread of its own, so that a wait which ignores interrupts cannot hang the build. -->
     <junit.parallel>
       junit.jupiter.execution.parallel.enabled=${gleaner.test.concurrent}
       junit.jupiter.execution.parallel.mode.classes.default=concurrent
       junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
       junit.jupiter.execution.parallel.config.strategy=fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism=4
+      junit.jupiter.execution.timeout.thread.mode.default=separate_thread
+      junit.jupiter.execution.timeout.threaddump.enabled=true
     </junit.parallel>
     <gleaner.unit.tags>!slow</gleaner.unit.tags>
     <!-- A module prints only its totals and failures. The profiles deep and prebuilt list each test class with its time. -->

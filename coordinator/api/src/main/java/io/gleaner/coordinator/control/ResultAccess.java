@@ -136,6 +136,19 @@ public final class ResultAccess implements AutoCloseable {
       }
     }
     Collector.showNow(session, results);
+    if (collecting && isWaitingForFiller(job)) {
+      session.stepDown();
+    } else if (collecting) {
+      session.keepLead();
+    }
+  }
+
+  /**
+   * Returns whether this reader is to outlast a filler. That needs the lead to seal the Job, so the
+   * reader leads only while it moves results.
+   */
+  private boolean isWaitingForFiller(JobSummary job) {
+    return wish.follow() && !ending && !job.ended() && job.total() < 0;
   }
 
   /**
@@ -205,9 +218,11 @@ public final class ResultAccess implements AutoCloseable {
     }
     List<ResultPlace> places = ResultPlace.of(session);
     boolean isPlace = isPlace(job, places) && disturbsNoCoordinator(job, places);
+    // A filler may have just created the Job, and may want to collect its results itself.
+    boolean isEarly = isWaitingForFiller(job) && job.waitingResults() == 0;
     // The lock of a live run's log does not tell: it may be local to the run's node, and is
     // released before the end notification.
-    if (!(isPlace || mustTakeOver(job, places)) || run.isCollecting()) {
+    if (!((isPlace && !isEarly) || mustTakeOver(job, places)) || run.isCollecting()) {
       return false;
     }
     others.close();
@@ -215,7 +230,11 @@ public final class ResultAccess implements AutoCloseable {
     collecting = results.claim(session);
     results.followOnly(!collecting);
     if (collecting) {
-      session.lead();
+      if (isWaitingForFiller(job)) {
+        session.leadBriefly();
+      } else {
+        session.lead();
+      }
       if (!isPlace) {
         servers
             .caller()

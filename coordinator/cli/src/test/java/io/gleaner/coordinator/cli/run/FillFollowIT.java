@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code fill --follow} beside workers that are started separately. */
 @Timeout(120)
@@ -60,6 +62,27 @@ class FillFollowIT {
     assertThat(working.join()).isZero();
     assertThat(said())
         .contains("discarded the work on item 1", "its lease has ended", "--max-lease");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --take-over"})
+  void aReaderThatFollowsAnUnsealedJobLeavesTheLeadToTheNextFill(String option) {
+    SharedJob job = SharedJob.on(redis, home);
+    assertThat(job.gleaner("fill --job=j --no-seal --chunk=0 ::: a").code()).isZero();
+    // This makes the reader's log the place where the results are collected.
+    job.gleaner("results j --take-over");
+    CompletableFuture<SharedJob.Outcome> reading =
+        SharedJob.inBackground(() -> job.gleaner("results j --follow" + option));
+    CompletableFuture<Integer> working = SharedJob.inBackground(() -> worker("--", "echo", "{}"));
+    Awaitility.await().until(() -> job.gleaner("results j").out().equals("a\n"));
+    Awaitility.await().until(() -> redis.tell("LLEN gleaner:{j}:results").strip().equals(":0"));
+
+    SharedJob.Outcome filled = job.gleaner("fill --job=j --chunk=0 ::: a b");
+
+    assertThat(filled.code()).as(filled.err()).isZero();
+    assertThat(working.join()).isZero();
+    assertThat(reading.join().code()).isZero();
+    assertThat(reading.join().out()).isEqualTo("a\nb\n");
   }
 
   private int follow() {

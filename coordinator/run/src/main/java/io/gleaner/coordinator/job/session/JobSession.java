@@ -303,6 +303,18 @@ public final class JobSession implements AutoCloseable {
     }
   }
 
+  /** Does what {@link #lead()} does, but does not renew the leadership. */
+  public void leadBriefly() {
+    if (!takeLead()) {
+      throw gone(job);
+    }
+  }
+
+  /** Gives up a leadership that is not being renewed, until a request needs it again. */
+  public void stepDown() {
+    leadership.stepDown();
+  }
+
   /** Keeps renewing a lead that {@link #holder} has already. */
   public void keepLead() {
     leadership.keep();

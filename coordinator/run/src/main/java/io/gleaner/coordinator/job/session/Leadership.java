@@ -180,7 +180,7 @@ final class Leadership implements AutoCloseable {
     }
   }
 
-  private void stepDown() {
+  void stepDown() {
     long held = token.getAndSet(0);
     try {
       if (held != 0) {
