@@ -20,21 +20,8 @@ patches:
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsUser}
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsGroup}
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/fsGroup}
-- target: {kind: PodTemplate}
-  patch: |-
-    - {op: remove, path: /template/spec/securityContext/runAsUser}
-    - {op: remove, path: /template/spec/securityContext/runAsGroup}
-    - {op: remove, path: /template/spec/securityContext/fsGroup}
-# Not every overlay has a level, and only a field that exists can be removed.
+    - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/seLinuxOptions}
+# Only the pods that mount the volume of results have a level.
 - target: {kind: Job, labelSelector: app.kubernetes.io/component=coordinator}
   patch: |-
-    - {op: add, path: /spec/template/spec/securityContext/seLinuxOptions, value: {}}
     - {op: remove, path: /spec/template/spec/securityContext/seLinuxOptions}
-- target: {kind: CronJob}
-  patch: |-
-    - {op: add, path: /spec/jobTemplate/spec/template/spec/securityContext/seLinuxOptions, value: {}}
-    - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/seLinuxOptions}
-- target: {kind: PodTemplate}
-  patch: |-
-    - {op: add, path: /template/spec/securityContext/seLinuxOptions, value: {}}
-    - {op: remove, path: /template/spec/securityContext/seLinuxOptions}

@@ -1,4 +1,4 @@
-# `gleaner run --on kubernetes` needs these rights in the namespace. ../../launcher-rbac.yaml explains them.
+# `gleaner run --on kubernetes` needs these rights in the namespace. ../../setup/launcher-rbac.yaml explains them.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

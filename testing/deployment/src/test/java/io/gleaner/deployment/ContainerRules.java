@@ -48,12 +48,8 @@ final class ContainerRules {
                       || (value(c, "GLEANER_BROKER_FILE").startsWith("/run/secrets/")
                           && value(c, "GLEANER_LEDGER_FILE").startsWith("/run/secrets/"))),
           containers(
-              "the Job's name comes from the pod's label, or from the Job's values",
-              (p, c) ->
-                  !runsGleaner(p, c)
-                      || c.at("/command/1").asText().startsWith("/job/")
-                      || (c.path("args").toString().contains("$(JOB)")
-                          && c.path("env").toString().contains("metadata.labels["))));
+              "a script of the Job's values starts Gleaner",
+              (p, c) -> !runsGleaner(p, c) || c.at("/command/1").asText().startsWith("/job/")));
 
   private ContainerRules() {}
 

@@ -1,10 +1,10 @@
 package io.gleaner.deployment;
 
+import static io.gleaner.deployment.Manifests.together;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +52,13 @@ class JobOverlaysTest {
         .isNotEmpty()
         .allSatisfy(
             object -> assertThat(schema.problems(object)).as(Manifests.name(object)).isEmpty());
+  }
+
+  /** With a Namespace, {@code kubectl delete -k} would delete everything in that namespace. */
+  @ParameterizedTest
+  @MethodSource("overlays")
+  void noOverlayRendersANamespace(String overlay) {
+    assertThat(render(overlay).ofKind("Namespace")).isEmpty();
   }
 
   @ParameterizedTest
@@ -105,21 +112,12 @@ class JobOverlaysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"with-servers", "without-servers"})
-  void setupDiffersFromTheReleasedInstallationOnlyInWhatAnAdminMayNotManage(String name) {
-    List<ObjectNode> released = render("install/" + name).objects();
-    released.forEach(
-        object -> ((ObjectNode) object.at("/metadata/labels")).remove("gleaner.io/job"));
-    List<ObjectNode> taught = render("setup/" + name).objects();
+  void anInstallationBelongsToNoJobAndItsReaderNeverRuns(String name) {
+    Manifests installation = render("setup/" + name);
 
-    assertThat(released)
-        .filteredOn(object -> !taught.contains(object))
-        .extracting(Manifests::name)
-        .containsExactlyInAnyOrder("Namespace/gleaner", "PodTemplate/gleaner-reader");
-    assertThat(taught)
-        .filteredOn(object -> !released.contains(object))
-        .singleElement()
-        .matches(reader -> reader.at("/spec/suspend").asBoolean());
-    assertThat(taught).extracting(JobOverlaysTest::jobOf).containsOnly("");
+    assertThat(installation.objects()).extracting(JobOverlaysTest::jobOf).containsOnly("");
+    assertThat(installation.named("CronJob", "gleaner-reader").at("/spec/suspend").asBoolean())
+        .isTrue();
   }
 
   @Test
@@ -148,30 +146,6 @@ class JobOverlaysTest {
         .containsExactly(render(INSTALLATION).named("StatefulSet", server));
     Manifests withJob = together(installation, render("examples/factor"));
     assertThat(Rule.all().stream().flatMap(rule -> rule.objections(withJob).stream())).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "install/without-servers, v1, PodTemplate, gleaner-reader",
-    "overlays/cron, batch/v1, CronJob, gleaner-nightly",
-    "., batch/v1, Job, gleaner-worker"
-  })
-  void aPatchOfAReleasedObjectNeedsNoNamespace(
-      String base, String version, String kind, String name) throws IOException {
-    Files.writeString(
-        folder.resolve("kustomization.yaml"),
-        """
-        resources: [%s]
-        patches: [{patch: "{apiVersion: %s, kind: %s, metadata: {name: %s, labels: {team: a}}}"}]
-        """
-            .formatted(
-                folder.toRealPath().relativize(Kustomize.SOURCES.resolve(base).toRealPath()),
-                version,
-                kind,
-                name));
-
-    assertThat(render(folder.toString()).named(kind, name).at("/metadata/labels/team").asText())
-        .isEqualTo("a");
   }
 
   @ParameterizedTest
@@ -301,6 +275,7 @@ class JobOverlaysTest {
 
     assertThat(all.objects()).allMatch(object -> object.findValue("runAsUser") == null);
     assertThat(all.objects()).allMatch(object -> object.findValue("seLinuxOptions") == null);
+    assertThat(all.ofKind("Namespace")).isEmpty();
     assertThat(all.named("Job", "a-worker").at("/spec/suspend").asBoolean()).isTrue();
     assertThat(all.named("NetworkPolicy", "gleaner-clients").findValuesAsText("port"))
         .contains("5353", "26379");
@@ -336,11 +311,5 @@ class JobOverlaysTest {
 
   private static Manifests render(String overlay) {
     return Manifests.parse(Kustomize.installed().orElseThrow().render(overlay));
-  }
-
-  private static Manifests together(Manifests... parts) {
-    List<ObjectNode> objects = new ArrayList<>();
-    Stream.of(parts).forEach(part -> objects.addAll(part.objects()));
-    return new Manifests(objects);
   }
 }

@@ -23,9 +23,10 @@ record Manifests(List<ObjectNode> objects) {
     return new Manifests(objects);
   }
 
-  Manifests copy() {
-    return new Manifests(
-        new ArrayList<>(objects.stream().map(object -> object.deepCopy()).toList()));
+  static Manifests together(Manifests... parts) {
+    List<ObjectNode> objects = new ArrayList<>();
+    Stream.of(parts).forEach(part -> objects.addAll(part.objects()));
+    return new Manifests(objects);
   }
 
   Stream<ObjectNode> ofKind(String kind) {
@@ -48,10 +49,7 @@ record Manifests(List<ObjectNode> objects) {
   List<Part> podTemplates() {
     List<Part> all = new ArrayList<>();
     jobs().forEach(job -> all.add(new Part(job.owner(), (ObjectNode) job.node().at("/template"))));
-    all.addAll(parts("StatefulSet", "/spec/template", "PodTemplate", "/template"));
-    ofKind("Deployment")
-        .forEach(
-            object -> all.add(new Part(name(object), (ObjectNode) object.at("/spec/template"))));
+    all.addAll(parts("StatefulSet", "/spec/template", "Deployment", "/spec/template"));
     return all;
   }
 

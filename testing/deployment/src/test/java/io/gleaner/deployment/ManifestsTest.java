@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,13 +28,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ManifestsTest {
   private static final Path RENDERED = Path.of("src/test/resources/io/gleaner/deployment/rendered");
+  private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
   private final KubernetesSchema schema = new KubernetesSchema();
 
-  static Stream<String> overlays() throws IOException {
-    try (Stream<Path> folders = Files.list(Kustomize.SOURCES.resolve("overlays"))) {
-      return folders.map(folder -> folder.getFileName().toString()).sorted().toList().stream();
-    }
+  /** Lists the combinations of an installation and the parts of a Job. */
+  static List<List<String>> deployments() {
+    return Stream.of("setup/with-servers", "setup/without-servers")
+        .flatMap(setup ->
+            Stream.of(
+                List.of(setup, "parts/coordinator", "parts/worker"),
+                List.of(setup, "parts/nightly")))
+        .toList();
   }
 
   static List<PlantedMistake> violations() {
@@ -49,12 +54,6 @@ class ManifestsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "overlays/cron",
-        "overlays/existing",
-        "overlays/kueue",
-        "overlays/single-node",
-        "install/with-servers",
-        "install/without-servers",
         "setup/with-servers",
         "setup/without-servers",
         "parts/coordinator",
@@ -76,66 +75,42 @@ class ManifestsTest {
       for (Path file : files.filter(it -> it.toString().endsWith(".yaml")).toList()) {
         assertThat(Files.readString(file))
             .as("%s", file)
-            .doesNotContain("$patch", "op: remove", "/base", "/overlays", "/install/");
+            .doesNotContain("$patch", "op: remove");
       }
     }
   }
 
+  /** A kustomization or a manifest there would let a guessed command change the cluster. */
+  @Test
+  void theTopFolderHasNoFileThatKubectlWouldApply() throws IOException {
+    try (Stream<Path> files = Files.list(Kustomize.SOURCES)) {
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .contains("setup")
+          .noneMatch(name -> name.matches("Kustomization|.*\\.(ya?ml|json)"));
+    }
+  }
+
   @ParameterizedTest
-  @MethodSource("overlays")
+  @MethodSource("deployments")
   void theOpenShiftComponentLeavesNoFixedUserAndNoShortServerImage(
-      String overlay, @TempDir Path own) throws IOException {
+      List<String> folders, @TempDir Path own) throws IOException {
     Optional<Kustomize> kustomize = Kustomize.installed();
     assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
     Path sources = own.toRealPath().relativize(Kustomize.SOURCES.toRealPath());
     Files.writeString(
         own.resolve("kustomization.yaml"),
-        "resources: [%s/overlays/%s]\ncomponents: [%1$s/components/openshift]\n"
-            .formatted(sources, overlay));
+        "resources: %s\ncomponents: [%s/components/openshift]\n"
+            .formatted(folders.stream().map(sources::resolve).toList(), sources));
 
     assertThat(kustomize.orElseThrow().render(own.toString()))
         .contains("runAsNonRoot: true")
         .doesNotContain("runAsUser:", "runAsGroup:", "fsGroup:", "image: redis", "image: rabbitmq");
   }
 
-  @Test
-  void theAnyImageComponentCopiesTheWorkerOfTheSameVersion(@TempDir Path own) throws IOException {
-    Optional<Kustomize> kustomize = Kustomize.installed();
-    assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
-    Files.writeString(
-        own.resolve("kustomization.yaml"),
-        """
-        resources: [%s/overlays/existing]
-        components: [%1$s/components/any-image]
-        images: [{name: command-image, newName: python, newTag: "3.13"}]
-        """
-            .formatted(own.toRealPath().relativize(Kustomize.SOURCES.toRealPath())));
-    List<String> shipped = images(kept("existing"));
-
-    Manifests rendered = Manifests.parse(kustomize.orElseThrow().render(own.toString()));
-
-    assertThat(images(rendered)).containsAll(shipped).contains("python:3.13");
-    assertThat(rendered.objects()).allSatisfy(it -> assertThat(schema.problems(it)).isEmpty());
-  }
-
-  private static List<String> images(Manifests manifests) {
-    return manifests.objects().stream()
-        .flatMap(it -> it.findValuesAsText("image").stream())
-        .toList();
-  }
-
-  @Test
-  void theTopFolderIsTheSingleNode() throws IOException {
-    Optional<Kustomize> kustomize = Kustomize.installed();
-    assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
-    assertThat(Manifests.parse(kustomize.orElseThrow().render(".")).objects())
-        .containsExactlyInAnyOrderElementsOf(kept("single-node").objects());
-  }
-
   @ParameterizedTest
-  @MethodSource("overlays")
-  void theApiServerKnowsEveryField(String overlay) throws IOException {
-    List<ObjectNode> objects = kept(overlay).objects();
+  @MethodSource("deployments")
+  void theApiServerKnowsEveryField(List<String> folders) throws IOException {
+    List<ObjectNode> objects = deployed(folders).objects();
     assertThat(objects).isNotEmpty();
     assertThat(objects)
         .allSatisfy(
@@ -143,9 +118,9 @@ class ManifestsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("overlays")
-  void everyRuleOfTheDesignIsKept(String overlay) throws IOException {
-    Manifests manifests = kept(overlay);
+  @MethodSource("deployments")
+  void everyRuleOfTheDesignIsKept(List<String> folders) throws IOException {
+    Manifests manifests = deployed(folders);
     assertThat(manifests.podTemplates()).isNotEmpty();
     assertThat(rules().stream().flatMap(rule -> rule.objections(manifests).stream())).isEmpty();
   }
@@ -153,8 +128,7 @@ class ManifestsTest {
   @Test
   void theMonitorKeepsTheRulesAndIsNotInstalledUnasked() throws IOException {
     assertThat(recorded("setup/with-servers").ofKind("Deployment")).isEmpty();
-    Manifests manifests = kept("single-node").copy();
-    manifests.objects().addAll(recorded("parts/monitor").objects());
+    Manifests manifests = Manifests.together(jobWithServers(), recorded("parts/monitor"));
 
     assertThat(rules().stream().flatMap(rule -> rule.objections(manifests).stream())).isEmpty();
     JsonNode labels =
@@ -169,13 +143,33 @@ class ManifestsTest {
   @ParameterizedTest
   @MethodSource("violations")
   void aPlantedViolationIsObjectedTo(PlantedMistake violation) throws IOException {
-    Manifests manifests = kept("single-node").copy();
+    Manifests manifests = jobWithServers();
     violation.planting().accept(manifests);
     assertThat(
             rules().stream()
                 .filter(rule -> rule.name().contains(violation.rule()))
                 .flatMap(rule -> rule.objections(manifests).stream()))
         .isNotEmpty();
+  }
+
+  @Test
+  void thePlainExampleHasTheFailurePoliciesAndTheImagesOfTheParts() throws IOException {
+    Manifests plain =
+        Manifests.parse(Files.readString(Kustomize.SOURCES.resolve("examples/plain-job.yaml")));
+
+    assertThat(plain.objects())
+        .allSatisfy(object -> assertThat(schema.problems(object)).isEmpty())
+        .extracting(Manifests::name)
+        .containsExactly("Job/plain-worker", "Job/plain-coordinator");
+    for (String role : List.of("worker", "coordinator")) {
+      JsonNode example = plain.named("Job", "plain-" + role).path("spec");
+      JsonNode part = recorded("parts/" + role).named("Job", "gleaner-" + role).path("spec");
+      assertThat(example.path("podFailurePolicy")).isEqualTo(part.path("podFailurePolicy"));
+      assertThat(example.path("backoffLimit").asInt(DEFAULT_BACKOFF_LIMIT))
+          .isEqualTo(part.path("backoffLimit").asInt());
+      assertThat(example.findValuesAsText("image")).isSubsetOf(part.findValuesAsText("image"));
+    }
+    assertThat(plain.named("Job", "plain-worker").path("spec").has("completions")).isFalse();
   }
 
   @Test
@@ -198,13 +192,24 @@ class ManifestsTest {
         .allSatisfy(parsed -> assertThat(schema.problems(parsed)).isNotEmpty());
   }
 
-  private static Manifests kept(String overlay) throws IOException {
-    return recorded("overlays/" + overlay);
+  private static Manifests jobWithServers() throws IOException {
+    return deployed(List.of("setup/with-servers", "parts/coordinator", "parts/worker"));
+  }
+
+  /** Returns the objects of these folders, with the command's image that a Job's overlay names. */
+  private static Manifests deployed(List<String> folders) throws IOException {
+    List<String> texts = new ArrayList<>();
+    for (String folder : folders) {
+      texts.add(rendering(folder).replace("image: command-image", "image: perl:5"));
+    }
+    return Manifests.parse(String.join("---\n", texts));
   }
 
   private static Manifests recorded(String folder) throws IOException {
-    return Manifests.parse(
-        Files.readString(
-            RENDERED.resolve(folder.replace('/', '-') + ".yaml"), StandardCharsets.UTF_8));
+    return Manifests.parse(rendering(folder));
+  }
+
+  private static String rendering(String folder) throws IOException {
+    return Files.readString(RENDERED.resolve(folder.replace('/', '-') + ".yaml"));
   }
 }

@@ -36,12 +36,12 @@ final class OverlayRules {
               object ->
                   !Manifests.kind(object).equals("ServiceAccount")
                       || !object.path("automountServiceAccountToken").asBoolean(true)),
-          objects("the namespace takes restricted pods only", OverlayRules::restricted),
+          objects("no Namespace is among them", object -> !Manifests.kind(object).equals("Namespace")),
           new Rule(
               "all are in the same namespace",
               manifests ->
                   manifests.objects().stream()
-                      .filter(object -> !namespace(object).equals("gleaner"))
+                      .filter(object -> !object.at("/metadata/namespace").asText().equals("gleaner"))
                       .map(Manifests::name)),
           new Rule(
               "a network policy closes every pod",
@@ -75,20 +75,6 @@ final class OverlayRules {
         name,
         manifests ->
             manifests.objects().stream().filter(object -> !kept.test(object)).map(Manifests::name));
-  }
-
-  private static boolean restricted(JsonNode object) {
-    return !Manifests.kind(object).equals("Namespace")
-        || object
-            .at("/metadata/labels/pod-security.kubernetes.io~1enforce")
-            .asText()
-            .equals("restricted");
-  }
-
-  private static String namespace(JsonNode object) {
-    return object
-        .at(Manifests.kind(object).equals("Namespace") ? "/metadata/name" : "/metadata/namespace")
-        .asText();
   }
 
   /** All that an object says, as one text. */

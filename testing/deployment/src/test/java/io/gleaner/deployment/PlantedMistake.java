@@ -75,12 +75,12 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
         worker(
             "endless scratch space",
             "limited",
-            POD + "/volumes/1/emptyDir",
+            POD + "/volumes/4/emptyDir",
             scratch -> scratch.remove("sizeLimit")),
         worker(
             "secret for all",
             "for everybody",
-            POD + "/volumes/0/secret",
+            POD + "/volumes/3/secret",
             secret -> secret.put("defaultMode", 0444)),
         worker(
             "escalation",
@@ -116,13 +116,9 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
             "no patience",
             "waited for",
             CONTAINER,
-            c -> c.putArray("args").add("--job=$(JOB)").add("--drain=30s")),
+            c -> c.putArray("args").add("--drain=30s")),
         worker("servers unknown", "come from files", CONTAINER, c -> c.remove("env")),
-        worker(
-            "a name of its own",
-            "the pod's label",
-            CONTAINER,
-            c -> c.putArray("args").add("--job=sample").add("--await-servers=1m")),
+        worker("no script", "a script of the Job's values", CONTAINER, c -> c.remove("command")),
         worker(
             "a password in args",
             "no password",
@@ -154,12 +150,7 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
             "an account with a token",
             "an account",
             all -> all.objects().add(object("v1", "ServiceAccount"))),
-        planted(
-            "a baseline namespace",
-            "restricted",
-            all ->
-                labels(all.named("Namespace", "gleaner"))
-                    .put("pod-security.kubernetes.io/enforce", "baseline")),
+        planted("a Namespace", "no Namespace", all -> all.objects().add(object("v1", "Namespace"))),
         planted(
             "another namespace",
             "the same namespace",
@@ -216,10 +207,6 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
 
   private static ObjectNode metadata(ObjectNode object) {
     return (ObjectNode) object.path("metadata");
-  }
-
-  private static ObjectNode labels(ObjectNode object) {
-    return (ObjectNode) metadata(object).path("labels");
   }
 
   @Override

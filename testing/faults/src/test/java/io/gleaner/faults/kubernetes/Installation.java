@@ -164,11 +164,16 @@ final class Installation implements AutoCloseable {
 
   /** Creates the team's own objects, and installs Gleaner beside them as the guide says. */
   void install() {
+    install("");
+  }
+
+  /** Installs Gleaner as {@link #install()} does, with these further lines in its overlay. */
+  void install(String lines) {
     volumes.make();
     cluster.tried(TEAM.formatted(workerImage()), "create", "-f", "-").orThrow();
     cluster.kubectl("rollout", "status", "deployment/team", "--timeout=5m");
     teamBefore = contents();
-    overlay("installation", Overlay.MANIFESTS.resolve("setup/with-servers"), "");
+    overlay("installation", Overlay.MANIFESTS.resolve("setup/with-servers"), lines);
     paste(guide.block("new-secrets"));
   }
 

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.servers.Promised;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,17 +22,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests k8s-manifests on the cluster that KUBECONFIG names, with the images of {@link
- * ClusterImages}.
- */
+/** Disturbs the Jobs of k8s-manifests and their servers, and checks how their pods end. */
 @Tag("kubernetes")
 @Tag("soak")
 @Timeout(1_800)
 class KubernetesE2E {
   private static final int ITEMS = 500;
-  private static final List<String> FACTOR = List.of("factor", "{}");
-  private static final List<String> SLOWLY = List.of("sh", "-c", "sleep 0.3; factor {}");
+  private static final String SLOWLY = "COMMAND=sleep 0.3; factor {}";
 
   // The folder is not cleaned up, because the volumes belong to the servers' users and only root
   // could delete them.
@@ -37,17 +36,17 @@ class KubernetesE2E {
   private static Path folder;
 
   private static final List<Deployment> deployed = new ArrayList<>();
-  private static String images = "";
 
   @BeforeAll
-  static void deploy() {
+  static void deploy() throws IOException {
     ClusterNamespace.missing().ifPresent(why -> Promised.missing("kubernetes", why));
-    ClusterNamespace cluster =
-        new ClusterNamespace("gleaner-e2e-" + UUID.randomUUID().toString().substring(0, 8));
-    images = ClusterImages.tag();
-    Deployment deployment = new Deployment(cluster, images, folder);
-    deployed.add(deployment);
-    deployment.prepare();
+    deployed.add(new Deployment(folder));
+    deployment().install();
+  }
+
+  @AfterEach
+  void deleteJobs() {
+    deployment().deleteJobs();
   }
 
   @AfterAll
@@ -56,107 +55,102 @@ class KubernetesE2E {
   }
 
   @Test
-  void fourPodsDrainFiveHundredItemsAndNoneIsCreatedAfterTheFirstSuccess() {
-    Deployment deployment = deployment();
-    deployment.apply("plain", "--max-attempts=3", FACTOR, 6);
-    complete("plain");
-    assertThat(deployment.cluster().kubectl("get", "job", "gleaner-worker")).contains("4/1 of 4");
+  void fourPodsDrainFiveHundredItemsAndNoneIsCreatedAfterTheFirstSuccess() throws IOException {
+    apply("job", "drained", "COMMAND=factor {}");
+    complete("drained");
+    assertThat(cluster().kubectl("get", "job", "drained-worker")).contains("4/1 of 4");
+    List<JsonNode> successes = ends("drained", "worker", 0);
     String firstSuccess =
-        deployment.ends().stream()
-            .filter(end -> end.path("exitCode").asInt() == 0)
+        successes.stream()
             .map(end -> end.path("finishedAt").asText())
             .sorted()
             .findFirst()
             .orElseThrow();
-    assertThat(deployment.workerPods())
+    assertThat(deployment().pods("drained", "worker"))
         .extracting(pod -> pod.at("/metadata/creationTimestamp").asText())
         .allSatisfy(created -> assertThat(created).isLessThanOrEqualTo(firstSuccess));
-    assertThat(deployment.ends())
-        .filteredOn(end -> end.path("exitCode").asInt() == 0)
+    assertThat(successes)
         .extracting(end -> end.path("message").asText())
         .hasSize(4)
         .containsOnly("The Job is complete.");
   }
 
   @Test
-  void aDeletedPodAndAnEvictedOneLoseNothing() {
-    Deployment deployment = deployment();
-    deployment.apply("disturbed", "--lease=15s", SLOWLY, 6);
-    eventually().until(() -> deployment.results("disturbed").size() >= 60);
-    List<String> pods = deployment.running();
+  void aDeletedPodAndAnEvictedOneLoseNothing() throws IOException {
+    apply("job", "disturbed", SLOWLY, "FILL_OPTIONS=--lease=15s");
+    eventually().until(() -> deployment().results("disturbed").size() >= 60);
+    List<String> pods = deployment().site().running("disturbed", "worker");
     assertThat(pods).hasSizeGreaterThanOrEqualTo(2);
-    deployment.cluster().kubectl("delete", "pod", pods.get(0), "--wait=false");
-    deployment.cluster().evict(pods.get(1));
-    assertThat(deployment.results("disturbed")).hasSizeLessThan(ITEMS);
+    cluster().kubectl("delete", "pod", pods.get(0), "--wait=false");
+    cluster().evict(pods.get(1));
+    assertThat(deployment().results("disturbed")).hasSizeLessThan(ITEMS);
     complete("disturbed");
-    assertThat(deployment.workerPods())
+    assertThat(deployment().pods("disturbed", "worker"))
         .extracting(pod -> pod.at("/metadata/name").asText())
         .doesNotContain(pods.get(0), pods.get(1));
   }
 
   @Test
-  void serversThatAreRestartedOrCrashLoseNothing() {
-    Deployment deployment = deployment();
-    deployment.apply("restarted", "--lease=15s", SLOWLY, 6);
+  void serversThatAreRestartedOrCrashLoseNothing() throws IOException {
+    apply("job", "restarted", SLOWLY, "FILL_OPTIONS=--lease=15s");
     restartServers("restarted");
     complete("restarted");
   }
 
   @Test
-  void aCommandThatIsNotInTheImageFailsTheCoordinatorToo() {
-    Deployment deployment = deployment();
-    deployment.apply("missing", "--max-attempts=3", List.of("no-such-command"), 0);
-    eventually().until(KubernetesE2E::coordinatorHasFailed);
-    assertThat(deployment.cluster().kubectl("logs", failedCoordinators().get(0)))
+  void aCommandThatIsNotInTheImageFailsTheCoordinatorToo() throws IOException {
+    apply("job", "missing", "COMMAND=no-such-command");
+    eventually().until(() -> cluster().hasCondition("missing-coordinator", "Failed"));
+    assertThat(ends("missing", "coordinator", 3)).hasSize(1);
+    assertThat(cluster().kubectl("logs", "job/missing-coordinator"))
         .contains("ended with exit code 2: ", "no-such-command", "job missing has failed (");
-    assertThat(deployment.cluster().hasCondition("gleaner-worker", "Failed")).isTrue();
+    assertThat(cluster().hasCondition("missing-worker", "Failed")).isTrue();
   }
 
   @Test
-  void aFailedJobSaysWhyInThePodsStatus() {
-    Deployment deployment = deployment();
-    deployment.apply("failing", "--max-failed-items=0", List.of("false"), 0);
-    eventually().until(() -> deployment.cluster().hasCondition("gleaner-worker", "Failed"));
-    assertThat(deployment.ends())
-        .filteredOn(end -> end.path("exitCode").asInt() == 3)
+  void aFailedJobSaysWhyInThePodsStatus() throws IOException {
+    apply("job", "failing", "COMMAND=false", "FILL_OPTIONS=--max-failed-items=0");
+    eventually().until(() -> cluster().hasCondition("failing-worker", "Failed"));
+    assertThat(ends("failing", "worker", 3))
         .extracting(end -> end.path("message").asText())
         .isNotEmpty()
         .containsOnly("The Job has failed: MaxFailedItemsExceeded.");
-    assertThat(deployment.ends()).noneMatch(end -> end.path("exitCode").asInt() == 0);
-    eventually().until(KubernetesE2E::coordinatorHasFailed);
-  }
-
-  private static boolean coordinatorHasFailed() {
-    return !failedCoordinators().isEmpty();
-  }
-
-  private static List<String> failedCoordinators() {
-    return deployment()
-        .cluster()
-        .get("pods", "-l", "app.kubernetes.io/component=coordinator")
-        .stream()
-        .filter(pod -> pod.at("/status/containerStatuses/0/state/terminated/exitCode").asInt() == 3)
-        .map(pod -> pod.at("/metadata/name").asText())
-        .toList();
+    assertThat(ends("failing", "worker", 0)).isEmpty();
+    eventually().until(() -> !ends("failing", "coordinator", 3).isEmpty());
   }
 
   @Test
-  void aCronJobsPodStartsWorkersAndNothingIsLostWhileServersRestart() {
-    Deployment deployment = deployment();
-    deployment.apply("servers", "--max-attempts=3", FACTOR, 6);
-    deployment.cluster().kubectl("delete", "jobs", "--all");
-    CronOverlay cron = new CronOverlay(deployment.cluster(), images, folder);
-    cron.apply();
-    eventually().until(() -> cron.job().isPresent());
-    cron.suspend();
-    String job = cron.job().orElseThrow();
-    restartServers(job);
-    eventually().until(() -> deployment.cluster().hasCondition(job, "Complete"));
-    everyItemOnce(deployment.results(job));
+  void aCronJobsPodStartsWorkersAndNothingIsLostWhileServersRestart() throws IOException {
+    apply("nightly", "often", SLOWLY, "SCHEDULE=* * * * *");
+    String night =
+        eventually()
+            .until(() -> cluster().get("jobs", "-l", "gleaner.io/job=often"), it -> !it.isEmpty())
+            .getFirst()
+            .at("/metadata/name")
+            .asText();
+    cluster().kubectl("patch", "cronjob", "often-nightly", "-p", "{\"spec\":{\"suspend\":true}}");
+    restartServers("often");
+    eventually().until(() -> cluster().hasCondition(night, "Complete"));
+    everyItemOnce(deployment().results("often"));
     eventually()
-        .until(() ->
-            deployment.cluster().get("jobs").stream()
-                .noneMatch(left -> left.at("/metadata/name").asText().equals(job + "-run")));
+        .until(() -> cluster().get("jobs", "-l", "app.kubernetes.io/component=worker").isEmpty());
+  }
+
+  /** Applies a Job of the component job or nightly, with four workers and these further values. */
+  private static void apply(String component, String job, String... values) throws IOException {
+    Installation site = deployment().site();
+    site.apply(
+        component,
+        job,
+        site.workerImage(),
+        IntStream.rangeClosed(1, ITEMS).mapToObj(String::valueOf).toList(),
+        Stream.concat(Stream.of("PARALLELISM=4"), Stream.of(values)).toArray(String[]::new));
+  }
+
+  private static List<JsonNode> ends(String job, String component, int exitCode) {
+    return deployment().ends(job, component).stream()
+        .filter(end -> end.path("exitCode").asInt() == exitCode)
+        .toList();
   }
 
   /**
@@ -166,9 +160,10 @@ class KubernetesE2E {
   private static void restartServers(String job) {
     for (String server : List.of("gleaner-redis-0", "gleaner-rabbitmq-0")) {
       awaitMore(job);
-      deployment().cluster().kubectl("delete", "pod", server);
+      cluster().kubectl("delete", "pod", server);
       awaitMore(job);
-      deployment().crash(server);
+      // The exit code means nothing, because the shell may die with its container.
+      deployment().signal(server, "KILL");
     }
     assertThat(deployment().results(job)).hasSizeLessThan(ITEMS);
   }
@@ -180,10 +175,9 @@ class KubernetesE2E {
 
   /** Waits until both Kubernetes Jobs are complete, and asserts that every item has one result. */
   private static void complete(String job) {
-    Deployment deployment = deployment();
-    eventually().until(() -> deployment.cluster().hasCondition("gleaner-worker", "Complete"));
-    eventually().until(() -> deployment.cluster().hasCondition("gleaner-coordinator", "Complete"));
-    everyItemOnce(deployment.results(job));
+    eventually().until(() -> cluster().hasCondition(job + "-worker", "Complete"));
+    eventually().until(() -> cluster().hasCondition(job + "-coordinator", "Complete"));
+    everyItemOnce(deployment().results(job));
   }
 
   private static void everyItemOnce(List<String> lines) {
@@ -201,6 +195,10 @@ class KubernetesE2E {
 
   private static Deployment deployment() {
     return deployed.get(0);
+  }
+
+  private static ClusterNamespace cluster() {
+    return deployment().cluster();
   }
 
   private static ConditionFactory eventually() {

@@ -164,7 +164,7 @@ class RunJobE2E {
 
   @Test
   void anOverlayMustHaveOneJobThatIsNotAlreadyScheduled() throws IOException {
-    assertThat(run("", Overlay.MANIFESTS + "/install/reader", 2)).contains("describes no Job");
+    assertThat(run("", Overlay.MANIFESTS + "/parts/reader", 2)).contains("describes no Job");
 
     site().cluster().apply(overlay("nightly", "taken", "a\n"));
     String taken = overlay("job", "taken", "a\n");

@@ -6,9 +6,8 @@ import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -31,49 +30,52 @@ class RunningWorkE2E {
   @TempDir(cleanup = CleanupMode.NEVER)
   private Path folder;
 
-  private final ClusterNamespace cluster =
-      new ClusterNamespace("gleaner-e2e-" + UUID.randomUUID().toString().substring(0, 8));
-
   @Test
   void anItemSurvivesAnOutageOfRedisAndIsFreedWhenItsPodDies() throws IOException {
     ClusterNamespace.missing().ifPresent(why -> Promised.missing("kubernetes", why));
-    try (Deployment deployment = new Deployment(cluster, ClusterImages.tag(), folder)) {
-      deployment.prepare();
-      deployment.applyInPerlImage("long", "--lease=6s", List.of("sh", "-c", SCRIPT, "sh", "{}"));
+    try (Deployment deployment = new Deployment(folder)) {
+      deployment.install();
+      Installation site = deployment.site();
+      ClusterNamespace cluster = site.cluster();
+      cluster.apply(
+          site.write(
+              "job",
+              "long",
+              "perl:latest",
+              Map.of("ITEMS", "only\n", "work", SCRIPT),
+              "COMMAND=sh /job/work {}",
+              "PARALLELISM=2",
+              "FILL_OPTIONS=--lease=6s"));
       String pod =
           within(Duration.ofMinutes(8))
               .until(
-                  () -> deployment.running().stream().filter(it -> ticks(it) > 0).findAny(),
+                  () -> site.running("long", "worker").stream().filter(it -> ticks(cluster, it) > 0).findAny(),
                   Optional::isPresent)
               .orElseThrow();
       assertThat(cluster.kubectl("logs", pod)).contains("zombies=0");
 
-      signalRedis("STOP");
-      long before = ticks(pod);
-      within(Duration.ofMinutes(1)).until(() -> ticks(pod) > before + 10);
-      signalRedis("CONT");
-      within(Duration.ofMinutes(1)).until(() -> ticks(pod) > before + 15);
+      deployment.signal("gleaner-redis-0", "STOP").orThrow();
+      long before = ticks(cluster, pod);
+      within(Duration.ofMinutes(1)).until(() -> ticks(cluster, pod) > before + 10);
+      deployment.signal("gleaner-redis-0", "CONT").orThrow();
+      within(Duration.ofMinutes(1)).until(() -> ticks(cluster, pod) > before + 15);
       // Process 1 cannot be sent SIGKILL from inside its container, but Java crashes on this
       // signal.
       cluster.tried("", "exec", pod, "--", "sh", "-c", "kill -SEGV 1");
 
       // The lease would last for three minutes.
       within(Duration.ofSeconds(90))
-          .until(() -> cluster.hasCondition("gleaner-coordinator", "Complete"));
+          .until(() -> cluster.hasCondition("long-coordinator", "Complete"));
       assertThat(deployment.results("long"))
           .singleElement()
           .asString()
           .contains("1180591620717411303424");
-      assertThat(cluster.kubectl("logs", "job/gleaner-coordinator"))
+      assertThat(cluster.kubectl("logs", "job/long-coordinator"))
           .contains("of work on 1 running item: its worker died");
     }
   }
 
-  private void signalRedis(String signal) {
-    cluster.kubectl("exec", "gleaner-redis-0", "--", "sh", "-c", "kill -" + signal + " -1");
-  }
-
-  private long ticks(String pod) {
+  private static long ticks(ClusterNamespace cluster, String pod) {
     return cluster.kubectl("logs", pod).lines().filter(line -> line.endsWith("tick")).count();
   }
 

@@ -217,27 +217,14 @@ class SharedClusterE2E {
   }
 
   @Test
-  void theScriptsWorkWithThePodTemplateOfAnEarlierInstallation() throws IOException {
-    try (Installation earlier = new Installation(folder)) {
-      ClusterNamespace administrator = earlier.administrator();
-      administrator.apply(
-          earlier.overlay("reader", Overlay.MANIFESTS.resolve("install/reader"), ""));
-      administrator.kubectl("create", "secret", "generic", "gleaner-servers");
+  void theScriptsRefuseANamespaceWithoutAnInstallation() throws IOException {
+    try (Installation empty = new Installation(folder)) {
+      Programs.Ended refused = empty.script("run-in-cluster", "", "gleaner", "status");
 
-      assertThat(
-              Programs.run(
-                      "",
-                      List.of(
-                          Overlay.MANIFESTS + "/run-in-cluster",
-                          "-n",
-                          administrator.namespace(),
-                          "gleaner",
-                          "status",
-                          "--help"))
-                  .orThrow())
-          .contains("--servers");
-      assertThat(earlier.script("fetch", "", "any", folder.toString()).errors())
-          .contains("Forbidden", "k8s-manifests/setup")
+      assertThat(refused.code()).isEqualTo(2);
+      assertThat(refused.errors()).contains("apply a folder of k8s-manifests/setup");
+      assertThat(empty.script("fetch", "", "any", folder.toString()).errors())
+          .contains("k8s-manifests/setup")
           .doesNotContain("try again");
     }
   }

@@ -147,7 +147,7 @@ public final class ApiRequests {
   public GleanerException permissionError(String actions, String user) {
     return GleanerException.configuration(
         ("You%s may not %s in namespace %s of the cluster at %s. Have the Role gleaner-launcher of"
-                + " k8s-manifests/launcher-rbac.yaml created there, and bound to you.")
+                + " k8s-manifests/setup/launcher-rbac.yaml created there, and bound to you.")
             .formatted(user.isEmpty() ? "" : " (" + user + ")", actions, namespace, cluster));
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * Lists the RBAC permissions that Gleaner needs in a cluster, and checks whether the user has them.
  */
 public final class Permissions {
-  /** The required permissions, which k8s-manifests/launcher-rbac.yaml grants. */
+  /** The required permissions, which k8s-manifests/setup/launcher-rbac.yaml grants. */
   public static final List<Permission> NEEDED =
       List.of(
           new Permission("batch", "jobs", "get"),

@@ -37,7 +37,7 @@ public final class PodProblems {
       Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
   private static final Pattern SHORT_NAME = Pattern.compile("short[- ]name");
   private static final String FITTING =
-      "Gleaner fits its own containers to the namespace if you may list limitranges and resourcequotas, as k8s-manifests/launcher-rbac.yaml allows.";
+      "Gleaner fits its own containers to the namespace if you may list limitranges and resourcequotas, as k8s-manifests/setup/launcher-rbac.yaml allows.";
 
   /**
    * How long a sidecar may take to end by itself, or to be ended by {@code k8s-manifests/fetch}.

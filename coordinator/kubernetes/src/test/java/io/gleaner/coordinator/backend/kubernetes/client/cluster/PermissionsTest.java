@@ -20,12 +20,7 @@ class PermissionsTest {
           .toList();
 
   @Test
-  void theCronJobsRoleGrantsWhatIsNeededAndNoMore() throws IOException {
-    assertThat(granted("overlays/cron/launcher.yaml")).containsExactlyInAnyOrderElementsOf(NEEDED);
-  }
-
-  @Test
-  void aNightlyJobsRoleAlsoCoversTheServerThatHandsOutTheProgram() throws IOException {
+  void aNightlyJobsRoleGrantsWhatARunAndItsProgramServerNeedAndNoMore() throws IOException {
     Stream<String> forServer =
         Permissions.FOR_SERVER.stream().map(Permissions.Permission::toString);
 
@@ -45,7 +40,7 @@ class PermissionsTest {
             .flatMap(List::stream)
             .map(Permissions.Permission::toString)
             .toList();
-    assertThat(granted("launcher-rbac.yaml"))
+    assertThat(granted("setup/launcher-rbac.yaml"))
         .containsAll(used)
         .filteredOn(right -> !used.contains(right))
         .containsExactlyInAnyOrder("get pods", "get pods/log", "get secrets", "get services");

@@ -1,7 +1,7 @@
 # This Role allows `gleaner run --on kubernetes`, `apply --on kubernetes`, `get workers --on kubernetes`, and the kubectl commands of
 # docs/guides/run-on-kubernetes.md. To grant it:
 #
-#   kubectl -n gleaner apply -f k8s-manifests/launcher-rbac.yaml
+#   kubectl -n gleaner apply -f k8s-manifests/setup/launcher-rbac.yaml
 #   kubectl -n gleaner create rolebinding gleaner-launcher --role=gleaner-launcher --user=anna
 #
 # Gleaner writes Secrets and never reads them. The workers themselves need no right at all.
