@@ -187,7 +187,7 @@ services:
       - redis-secrets:/secrets/redis
     restart: "no"
 
-  # Prepares the volumes for RUN_AS and COMMAND_IMAGE, and keeps an older worker image from running a part of COMMAND.
+  # Refuses a worker image of another release, and prepares the volumes for RUN_AS and COMMAND_IMAGE.
   prepare:
     extends: {file: "worker${COMMAND_IMAGE:+.any-image}.yaml", service: prepare}
     image: ${GLEANER_WORKER_IMAGE:-gleaner-worker}
@@ -198,12 +198,12 @@ services:
     security_opt: [no-new-privileges:true]
     network_mode: none
     entrypoint: [/prepare-volumes]
-    command: check ${JOB:-} ${FILL_OPTIONS:-} ${WORKER_OPTIONS:-} ${COMMAND:-} end-of-variables
     environment:
       RUN_AS: ${RUN_AS:-65532:65532}
       COMMAND_IMAGE: ${COMMAND_IMAGE:-}
     volumes:
       - ./prepare-volumes:/prepare-volumes:ro
+      - ../k8s-manifests/components/values/gleaner-release.sh:/gleaner-release.sh:ro
       - coordinator:/state
       - program:/program
     restart: "no"

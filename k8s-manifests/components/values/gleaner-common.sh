@@ -28,12 +28,6 @@ gleaner_expand() {
   }
 }
 
-# Succeeds if the image's Gleaner cannot read the values itself, and then defines the functions that stand in for it.
-gleaner_has_old_image() {
-  # shellcheck source=k8s-manifests/components/values/gleaner-old-images.sh
-  [ ! -e /opt/gleaner/reads-overlay-values ] && . "$gleaner_values/gleaner-old-images.sh"
-}
-
 # Tells Gleaner which cluster this is, by a line of the signature of the first certificate in the file $1.
 gleaner_identify_cluster() {
   [ -r "$1" ] || return 0
@@ -86,6 +80,8 @@ gleaner_coordinate() {
 }
 
 gleaner_values=${0%/*}
+# shellcheck source=k8s-manifests/components/values/gleaner-release.sh
+. "$gleaner_values/gleaner-release.sh"
+gleaner_require_release "Check the images that the Job's overlay names."
 gleaner_job=$(gleaner_value JOB)
 gleaner_command=$(gleaner_value COMMAND)
-gleaner_defaults=

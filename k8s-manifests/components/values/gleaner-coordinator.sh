@@ -6,16 +6,11 @@
 export GLEANER_OVERLAY=1
 gleaner_options=$(gleaner_expand FILL_OPTIONS) || exit
 gleaner_prepare_coordinator
-if gleaner_has_old_image; then
-  gleaner_old_fill "$@"
-  eval "set -- $gleaner_options"
-else
-  # The workers' options are meant for the shell of their own pods, so they are not expanded here.
-  GLEANER_COMPOSE_WORKER_OPTIONS=$(gleaner_value WORKER_OPTIONS)
-  export GLEANER_COMPOSE_WORKER_OPTIONS GLEANER_COMPOSE_FILL_OPTIONS="$gleaner_options" GLEANER_COMPOSE_COMMAND="$gleaner_command"
-  gleaner_defaults=--overlay-defaults=$(gleaner_quote "--items=$gleaner_list" "$@")
-  eval "set -- $gleaner_options"
-fi
+# The workers' options are meant for the shell of their own pods, so they are not expanded here.
+GLEANER_COMPOSE_WORKER_OPTIONS=$(gleaner_value WORKER_OPTIONS)
+export GLEANER_COMPOSE_WORKER_OPTIONS GLEANER_COMPOSE_FILL_OPTIONS="$gleaner_options" GLEANER_COMPOSE_COMMAND="$gleaner_command"
+gleaner_defaults=$(gleaner_quote "--items=$gleaner_list" "$@")
+eval "set -- $gleaner_options"
 # A nightly Job of this name would lead fetch to its last night.
 rm -f "$gleaner_job/.state/latest"
-gleaner_coordinate "$gleaner_job" fill ${gleaner_defaults:+"$gleaner_defaults"} "--job=$gleaner_job" --follow --on=kubernetes "$@"
+gleaner_coordinate "$gleaner_job" fill "--overlay-defaults=$gleaner_defaults" "--job=$gleaner_job" --follow --on=kubernetes "$@"

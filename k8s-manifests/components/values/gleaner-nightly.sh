@@ -62,13 +62,9 @@ fi
 # The plan sets the two variables, and the options of the run as this script's arguments.
 gleaner_continues=false gleaner_accepts=false
 set -- "$@" "--parallelism=$(gleaner_value PARALLELISM)"
-if gleaner_has_old_image; then
-  plan=$(gleaner_old_night "$@")
-else
-  export GLEANER_OVERLAY=nightly
-  plan=$(gleaner overlay-plan-night "--values=$gleaner_values" "--options=$gleaner_options" ${is_accepted:+--accepted} \
-    "--defaults=$(gleaner_quote "--items=$gleaner_list" "$@")")
-fi || exit
+export GLEANER_OVERLAY=nightly
+plan=$(gleaner overlay-plan-night "--values=$gleaner_values" "--options=$gleaner_options" ${is_accepted:+--accepted} \
+  "--defaults=$(gleaner_quote "--items=$gleaner_list" "$@")") || exit
 eval "$plan"
 
 unfinished=

@@ -9,12 +9,8 @@ gleaner_identify_cluster /run/gleaner-cluster/ca.crt
 GLEANER_COMPOSE_FILL_OPTIONS=$(gleaner_expand FILL_OPTIONS) || exit
 export GLEANER_COMPOSE_FILL_OPTIONS
 gleaner_options=$(gleaner_expand WORKER_OPTIONS) || exit
-if gleaner_has_old_image; then
-  gleaner_old_worker "$@"
-else
-  gleaner_defaults=--overlay-defaults=$(gleaner_quote "$@")
-fi
+gleaner_defaults=$(gleaner_quote "$@")
 eval "set -- $gleaner_options"
 # The command is one argument, so the worker runs it in a shell and quotes each item for that shell.
-exec /bin/sh /opt/gleaner/worker-in-any-image ${gleaner_defaults:+"$gleaner_defaults"} "--job=$gleaner_job" "$@" \
+exec /bin/sh /opt/gleaner/worker-in-any-image "--overlay-defaults=$gleaner_defaults" "--job=$gleaner_job" "$@" \
   ${gleaner_command:+-- "$gleaner_command"}

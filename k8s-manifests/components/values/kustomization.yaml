@@ -10,7 +10,7 @@ configMapGenerator:
   - gleaner-common.sh
   - gleaner-coordinator.sh
   - gleaner-nightly.sh
-  - gleaner-old-images.sh
+  - gleaner-release.sh
   - gleaner-worker.sh
   options:
     labels: {app.kubernetes.io/part-of: gleaner, gleaner.io/job: sample}

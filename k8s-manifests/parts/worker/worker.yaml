@@ -110,7 +110,7 @@ spec:
           value: /run/secrets/gleaner/broker
         - name: GLEANER_LEDGER_FILE
           value: /run/secrets/gleaner/ledger
-        # Long items survive an outage of Redis. Unlike --max-lease, the variable is ignored by an older worker image.
+        # Long items survive an outage of Redis.
         - name: GLEANER_MAX_LEASE
           value: 1h
         - name: GLEANER_TERMINATION_LOG

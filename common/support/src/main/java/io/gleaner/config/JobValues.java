@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads the values that describe a Job under the shipped compose file or in a Kubernetes overlay,
- * such as {@code COMMAND} and {@code FILL_OPTIONS}. They come as variables and not as options,
- * because an older image would refuse an option that it does not know.
+ * such as {@code COMMAND} and {@code FILL_OPTIONS}. They come as variables.
  *
  * <p>Compose also splits the values into a service's arguments, but drops backslashes and all that
  * follows an operator. Its words are replaced for such a value, and stand for any other.

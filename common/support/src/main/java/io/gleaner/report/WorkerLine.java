@@ -60,7 +60,7 @@ public sealed interface WorkerLine {
   /** Anything else, such as a line that an item has printed. */
   record Other(String line) implements WorkerLine {}
 
-  /** Reads a line of a worker of this release or an earlier one. */
+  /** Reads a line that a worker has printed. */
   static WorkerLine parse(String line) {
     if (line.startsWith(MESSAGE_PREFIX)) {
       return new Message(line.substring(MESSAGE_PREFIX.length()));
@@ -68,7 +68,7 @@ public sealed interface WorkerLine {
     Optional<? extends WorkerLine> report =
         line.startsWith(REPORT_PREFIX)
             ? report(line.substring(REPORT_PREFIX.length()).split(" ", 3))
-            : ReleasedTexts.imageIn(line);
+            : Optional.empty();
     return report.isPresent() ? report.get() : new Other(line);
   }
 
@@ -85,13 +85,13 @@ public sealed interface WorkerLine {
         .findFirst();
   }
 
-  /** Returns the cause that a worker's last lines report, or else the one that they describe. */
+  /** Returns the cause that a worker's last lines report, or {@code OTHER} if they report none. */
   static ExitCause causeIn(String lastLines) {
     return lastLines
         .lines()
         .map(WorkerLine::parse)
         .flatMap(line -> line instanceof Exit exit ? Stream.of(exit.cause()) : Stream.empty())
         .findFirst()
-        .orElseGet(() -> ReleasedTexts.causeOf(lastLines));
+        .orElse(ExitCause.OTHER);
   }
 }

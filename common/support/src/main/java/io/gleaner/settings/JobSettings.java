@@ -182,7 +182,7 @@ public final class JobSettings {
               .help(
                   "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk on an SSH host or in a pod that does not share it."));
 
-  /** Never set for pods, whose image may be too old to know it. */
+  /** Never set for pods. */
   public static final Setting<String> RUN_FOLDER =
       declare(
           forWorkers("--run-folder", SettingType.TEXT)

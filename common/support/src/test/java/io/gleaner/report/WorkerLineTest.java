@@ -6,8 +6,6 @@ import io.gleaner.failure.ExitCause;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
 class WorkerLineTest {
@@ -32,29 +30,13 @@ class WorkerLineTest {
 
   @Test
   void aReportedCauseCountsAndNotTheWordsOfTheMessage() {
-    String lines = new WorkerLine.Exit(ExitCause.OTHER).line() + "\nthe column does not exist";
+    String lines = new WorkerLine.Exit(ExitCause.UNPREPARED).line() + "\na.sif does not exist";
 
-    assertThat(WorkerLine.causeIn(lines)).isEqualTo(ExitCause.OTHER);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "cannot prepare: the image file a.sif does not exist | UNPREPARED",
-        "there is no command samtools in PATH (/bin) | MISSING_PROGRAM",
-        "the command /opt/bin/tool does not exist | MISSING_PROGRAM",
-        "the command ./work does not exist | MISSING_FILE",
-        "No further item fits before the time limit of the allocation. | TIME_LIMIT",
-        "Stopped on request. | OTHER"
-      })
-  void theLastMessageOfAReleasedWorkerIsUnderstood(String message, ExitCause cause) {
-    assertThat(WorkerLine.causeIn(message)).isEqualTo(cause);
+    assertThat(WorkerLine.causeIn(lines)).isEqualTo(ExitCause.UNPREPARED);
   }
 
   @Test
-  void theImageOfAReleasedWorkerIsUnderstood() {
-    assertThat(WorkerLine.parse("gleaner: lab1 runs the image 0a1b with podman."))
-        .isEqualTo(new WorkerLine.Image("lab1", "0a1b"));
+  void aMessageWithoutAReportHasNoParticularCause() {
+    assertThat(WorkerLine.causeIn("the command ./work does not exist")).isEqualTo(ExitCause.OTHER);
   }
 }

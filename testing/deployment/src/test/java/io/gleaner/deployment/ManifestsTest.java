@@ -73,9 +73,7 @@ class ManifestsTest {
   void whatIsTaughtOnlyAddsParts(String folder) throws IOException {
     try (Stream<Path> files = Files.walk(Kustomize.SOURCES.resolve(folder))) {
       for (Path file : files.filter(it -> it.toString().endsWith(".yaml")).toList()) {
-        assertThat(Files.readString(file))
-            .as("%s", file)
-            .doesNotContain("$patch", "op: remove");
+        assertThat(Files.readString(file)).as("%s", file).doesNotContain("$patch", "op: remove");
       }
     }
   }

@@ -36,12 +36,14 @@ final class OverlayRules {
               object ->
                   !Manifests.kind(object).equals("ServiceAccount")
                       || !object.path("automountServiceAccountToken").asBoolean(true)),
-          objects("no Namespace is among them", object -> !Manifests.kind(object).equals("Namespace")),
+          objects(
+              "no Namespace is among them", object -> !Manifests.kind(object).equals("Namespace")),
           new Rule(
               "all are in the same namespace",
               manifests ->
                   manifests.objects().stream()
-                      .filter(object -> !object.at("/metadata/namespace").asText().equals("gleaner"))
+                      .filter(
+                          object -> !object.at("/metadata/namespace").asText().equals("gleaner"))
                       .map(Manifests::name)),
           new Rule(
               "a network policy closes every pod",

@@ -112,11 +112,7 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
             "an error is",
             CONTAINER,
             c -> c.put("terminationMessagePolicy", "File")),
-        worker(
-            "no patience",
-            "waited for",
-            CONTAINER,
-            c -> c.putArray("args").add("--drain=30s")),
+        worker("no patience", "waited for", CONTAINER, c -> c.putArray("args").add("--drain=30s")),
         worker("servers unknown", "come from files", CONTAINER, c -> c.remove("env")),
         worker("no script", "a script of the Job's values", CONTAINER, c -> c.remove("command")),
         worker(

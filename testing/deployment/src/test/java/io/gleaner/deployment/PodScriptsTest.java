@@ -1,7 +1,6 @@
 package io.gleaner.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.config.JobValues;
 import io.gleaner.coordinator.cli.GleanerMain;
@@ -17,17 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the scripts that start a coordinator's pod, with a stand-in for gleaner that records its
- * arguments. They must work with an image that reads the values itself, and with an older one.
+ * Runs the scripts that start a Job's pods, with a stand-in for gleaner that records its arguments.
  */
-@ParameterizedClass
-@ValueSource(booleans = {true, false})
 @EnabledOnOs(
     value = OS.LINUX,
     disabledReason = "the scripts use GNU date and find, as the image has")
@@ -46,24 +40,34 @@ class PodScriptsTest {
   private static final long FIFTH_OF_JANUARY_2027 = 29_985_240;
 
   @TempDir private Path top;
-  @Parameter private boolean readsValues;
   private String startOptions = "";
 
   @BeforeEach
   void mountTheConfigMap() throws IOException {
     Files.createDirectory(top.resolve("job"));
     Files.createDirectory(top.resolve("results"));
-    for (String script : List.of("common", "coordinator", "nightly", "old-images")) {
+    for (String script : List.of("common", "coordinator", "nightly", "release", "worker")) {
       String name = "gleaner-" + script + ".sh";
       Path source = Kustomize.SOURCES.resolve("components/values").resolve(name);
       value(name, Files.readString(source).replace("/opt/gleaner", top.toString()));
     }
-    if (readsValues) {
-      Files.createFile(top.resolve("reads-overlay-values"));
-    }
+    Files.writeString(top.resolve("version"), "gleaner " + projectVersion() + "\n");
     StandInProgram.makeExecutable(Files.writeString(top.resolve("gleaner"), STAND_IN));
     value("JOB", "j");
     value("PARALLELISM", "2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"coordinator", "nightly", "worker"})
+  void anImageOfAnotherReleaseIsRefusedBeforeAnythingChanges(String script) throws Exception {
+    Files.writeString(top.resolve("version"), "gleaner 99.0.0\n");
+    assertThat(refusal(script)).contains("has gleaner 99.0.0", projectVersion(), "Upgrade");
+
+    Files.delete(top.resolve("version"));
+    assertThat(refusal(script)).contains("has an earlier release", "Upgrade");
+
+    assertThat(top.resolve("results")).isEmptyDirectory();
+    assertThat(top.resolve("arguments")).doesNotExist();
   }
 
   @Test
@@ -93,7 +97,6 @@ class PodScriptsTest {
 
   @Test
   void aQueueTakesThePlaceOfTheListAndIsOnTheProducersHostIfTheSecretNamesOne() throws Exception {
-    assumeTrue(readsValues, "older images take no messages");
     for (String script : List.of("coordinator", "nightly")) {
       Files.deleteIfExists(top.resolve("from-broker"));
       assertThat(sources(script, "--from-queue=q")).containsExactly("--from-queue=q");
@@ -158,7 +161,6 @@ class PodScriptsTest {
 
   @Test
   void aNightWithMessagesThatHaveNotRunIsContinuedByTheNext() throws Exception {
-    assumeTrue(readsValues, "older images take no messages");
     value("FILL_OPTIONS", "--from-queue q");
     String status = "{\n  \"total\" : 5,\n  \"running\" : 0,\n  \"waiting\" : %s,\n}\n";
     assertThat(start("nightly", "75", "j-nightly-" + FIFTH_OF_JANUARY_2027).waitFor())
@@ -258,6 +260,19 @@ class PodScriptsTest {
     assertThat(start("coordinator", "0", "").waitFor()).isZero();
 
     assertThat(top.resolve("results/j/.state/latest")).doesNotExist();
+  }
+
+  /** Returns what a script prints before it exits with code 2. */
+  private String refusal(String script) throws Exception {
+    Process process = start(script, "0", "by-hand");
+    String printed = process.inputReader().readAllAsString();
+    assertThat(process.waitFor()).as(printed).isEqualTo(2);
+    return printed;
+  }
+
+  /** Returns the version that packaging/images/assemble writes into the images. */
+  private static String projectVersion() throws IOException {
+    return Files.readString(Path.of("../../pom.xml")).split("</?version>", 3)[1];
   }
 
   /** Returns the options that tell Gleaner where its items come from. */

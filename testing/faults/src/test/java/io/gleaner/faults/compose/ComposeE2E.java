@@ -246,6 +246,20 @@ class ComposeE2E {
   }
 
   @Test
+  void anImageOfAnotherReleaseStartsNoWorker() throws IOException {
+    Path version = Files.writeString(folder.resolve("version"), "gleaner 99.0.0\n");
+    Path overlay =
+        Files.writeString(
+            folder.resolve("other.yaml"),
+            "services: {prepare: {volumes: ['%s:/opt/gleaner/version:ro']}}".formatted(version));
+    try (ComposeProject project =
+        new ComposeProject(folder, TAG, overlay.toString()).prepareSample(1, "echo")) {
+      assertThat(project.runJob()).doesNotContain("item-0").doesNotEndWith("exit 0");
+      assertThat(project.logs("prepare")).contains("has gleaner 99.0.0", "docker compose build");
+    }
+  }
+
+  @Test
   void aWorkerThatIsProcessOneLeavesNoZombies() throws IOException {
     Files.writeString(
         folder.resolve("script"),

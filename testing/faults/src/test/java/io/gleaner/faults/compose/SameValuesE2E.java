@@ -129,10 +129,11 @@ class SameValuesE2E {
 
   private String inOverlay(ValuePair pair, String fillOptions) throws Exception {
     Path image = Files.createDirectory(top.resolve("image"));
-    Files.createFile(image.resolve("reads-overlay-values"));
+    Files.writeString(
+        image.resolve("version"), await(start(top, Map.of(), List.of(PROGRAM, "--version"))));
     Files.writeString(image.resolve("worker-in-any-image"), "exec \"$PROGRAM\" worker \"$@\"");
     Path values = Files.createDirectory(top.resolve("job"));
-    for (String script : List.of("common", "coordinator", "worker")) {
+    for (String script : List.of("common", "coordinator", "release", "worker")) {
       String name = "gleaner-" + script + ".sh";
       Files.writeString(
           values.resolve(name),

@@ -49,7 +49,10 @@ class RunningWorkE2E {
       String pod =
           within(Duration.ofMinutes(8))
               .until(
-                  () -> site.running("long", "worker").stream().filter(it -> ticks(cluster, it) > 0).findAny(),
+                  () ->
+                      site.running("long", "worker").stream()
+                          .filter(it -> ticks(cluster, it) > 0)
+                          .findAny(),
                   Optional::isPresent)
               .orElseThrow();
       assertThat(cluster.kubectl("logs", pod)).contains("zombies=0");

@@ -229,6 +229,35 @@ class SharedClusterE2E {
     }
   }
 
+  @Test
+  void theScriptsRefuseAnInstallationOfAnotherRelease() throws IOException {
+    try (Installation other = new Installation(folder)) {
+      ClusterNamespace cluster = other.cluster();
+      cluster.kubectl("create", "secret", "generic", "gleaner-servers");
+      cluster.kubectl("create", "configmap", "other", "--from-literal=version=gleaner 99.0.0");
+      String otherVersion =
+          """
+          patches:
+          - target: {kind: CronJob}
+            patch: |-
+              - op: add
+                path: /spec/jobTemplate/spec/template/spec/volumes/-
+                value: {name: other, configMap: {name: other}}
+              - op: add
+                path: /spec/jobTemplate/spec/template/spec/containers/0/volumeMounts/-
+                value: {name: other, mountPath: /opt/gleaner/version, subPath: version}
+          """;
+      cluster.apply(
+          other.overlay("reader", Overlay.MANIFESTS.resolve("parts/reader"), otherVersion));
+
+      Programs.Ended refused = other.script("run-in-cluster", "", "gleaner", "status", "--help");
+
+      assertThat(refused.code()).isEqualTo(2);
+      assertThat(refused.output()).isEmpty();
+      assertThat(refused.errors()).contains("has gleaner 99.0.0", "Upgrade");
+    }
+  }
+
   /** Writes the overlay of a Job whose items are the numbers from 1, with further patches. */
   private static String overlay(String job, int items, String patches, String... values)
       throws IOException {

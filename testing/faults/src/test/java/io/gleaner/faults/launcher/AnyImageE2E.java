@@ -47,7 +47,8 @@ class AnyImageE2E {
     namespace.create();
     namespace.kubectl(
         "label", "namespace", namespace.name(), "pod-security.kubernetes.io/enforce=restricted");
-    namespace.apply(Files.readString(Path.of("../..", "k8s-manifests", "setup", "launcher-rbac.yaml")));
+    namespace.apply(
+        Files.readString(Path.of("../..", "k8s-manifests", "setup", "launcher-rbac.yaml")));
     namespace.kubectl("create", "serviceaccount", "anna");
     String account = "--serviceaccount=" + namespace.name() + ":anna";
     namespace.kubectl("create", "rolebinding", "anna", "--role=gleaner-launcher", account);

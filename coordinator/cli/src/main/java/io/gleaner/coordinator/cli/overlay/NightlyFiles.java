@@ -30,7 +30,7 @@ record NightlyFiles(Path folder, OptionWords options) {
           "gleaner-common.sh",
           "gleaner-coordinator.sh",
           "gleaner-nightly.sh",
-          "gleaner-old-images.sh",
+          "gleaner-release.sh",
           "gleaner-worker.sh");
 
   /** Returns the files that the command, the workers' options or another such file names. */

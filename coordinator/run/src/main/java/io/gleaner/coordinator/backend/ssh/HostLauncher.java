@@ -15,7 +15,6 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Remedy;
-import io.gleaner.report.ReleasedTexts;
 import io.gleaner.report.WorkerLine;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
@@ -206,9 +205,7 @@ final class HostLauncher implements AutoCloseable {
       if (last != null && exitCode == ExitCode.USAGE.code()) {
         last.printed().set(true);
         fatalErrors.put(
-            id,
-            new FatalError(
-                last.text(), cause != null ? cause : ReleasedTexts.causeOf(last.text())));
+            id, new FatalError(last.text(), Objects.requireNonNullElse(cause, ExitCause.OTHER)));
       } else if (last != null) {
         print(id, last);
       }

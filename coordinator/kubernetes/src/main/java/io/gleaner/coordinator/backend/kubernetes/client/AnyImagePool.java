@@ -29,6 +29,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
+import io.gleaner.jvm.PackagedFile;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.settings.HandlerSettings;
@@ -104,7 +105,23 @@ final class AnyImagePool implements WorkerPool {
       cluster.deleteEarlier(pods.job());
       probing = true;
     }
-    return suspended ? Optional.empty() : probe.poll(now);
+    Optional<ImageFacts> found = suspended ? Optional.empty() : probe.poll(now);
+    found.filter(this::usesWorkerOf).ifPresent(this::requireThisRelease);
+    return found;
+  }
+
+  /** Returns true if the pods run the image's worker. A Java handler comes with this program. */
+  private boolean usesWorkerOf(ImageFacts facts) {
+    return facts.hasWorker() && pods.settings().program().handler() == null;
+  }
+
+  private void requireThisRelease(ImageFacts facts) {
+    String own = PackagedFile.version(AnyImagePool.class)[0];
+    String found = facts.version().isEmpty() ? "an earlier release" : facts.version();
+    GleanerException.refuseIf(
+        !found.equals(own),
+        "The image %s has %s, but this is %s. Upgrade both to the same release, and give the new image a tag of its own."
+            .formatted(pods.image(), found, own));
   }
 
   /** Returns the facts with which an earlier run has started workers in the same image. */
@@ -121,7 +138,7 @@ final class AnyImagePool implements WorkerPool {
 
   private void prepare(ImageFacts facts) {
     ClusterJob job =
-        facts.hasWorker() && pods.settings().program().handler() == null
+        usesWorkerOf(facts)
             ? pods.forImage(facts.user() == 0 ? ImageFacts.OWN_WORKER : facts)
             : sendingProgram(facts);
     workers =
@@ -156,11 +173,7 @@ final class AnyImagePool implements WorkerPool {
   private ClusterJob sendingProgram(ImageFacts facts) {
     Optional<String> obstacle = ProgramDelivery.obstacle(pods, facts).or(this::missingPermissions);
     if (obstacle.isPresent()) {
-      GleanerException.refuseIf(!mayStartItsOwnWorker(facts), obstacle.get());
-      say(
-          "Gleaner cannot send its program to the pods, so it relies on the image's entry point being a Gleaner worker. "
-              + obstacle.get());
-      return pods.forImage(ImageFacts.OWN_WORKER);
+      throw GleanerException.configuration(obstacle.get());
     }
     boolean shared = pods.settings().privateServer();
     RedisServer server = shared ? privateServer() : RedisServer.ofProgram(cluster, pods.name());
@@ -194,17 +207,6 @@ final class AnyImagePool implements WorkerPool {
         .map(sentence ->
             "The image %s is not based on Gleaner's, so its pods need a server that hands out Gleaner's program. %s"
                 .formatted(pods.image(), sentence));
-  }
-
-  /**
-   * Returns true if the image could be one into which the user has installed a worker by hand.
-   * Earlier releases ran those with configured servers, provided that their user was not root.
-   */
-  private boolean mayStartItsOwnWorker(ImageFacts facts) {
-    return !pods.settings().privateServer()
-        && pods.settings().program().handler() == null
-        && facts.user() == 0
-        && (facts.hasShell() || pods.job().pod().command().isEmpty());
   }
 
   @Override

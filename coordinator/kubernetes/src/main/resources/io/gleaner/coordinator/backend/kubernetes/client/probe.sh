@@ -5,6 +5,7 @@ exec >"$1"
 
 if [ -e /opt/gleaner/lib/gleaner-worker.jar ]; then
   echo worker=yes
+  echo "version=$(cat /opt/gleaner/version 2>/dev/null)"
 else
   echo "libc=$(getconf GNU_LIBC_VERSION 2>/dev/null)"
 fi

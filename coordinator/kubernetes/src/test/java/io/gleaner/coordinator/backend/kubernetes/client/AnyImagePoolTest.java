@@ -85,7 +85,7 @@ class AnyImagePoolTest {
   void aUserThatIsOnlyANameIsLookedUp() {
     refuseOwnUser(
         "image has non-numeric user (jovyan), cannot verify user is non-root",
-        reported("worker=yes", "user=1000", "group=100"));
+        reported("worker=yes", FakeObjects.THIS_RELEASE, "user=1000", "group=100"));
 
     start(null);
 
@@ -174,14 +174,23 @@ class AnyImagePoolTest {
   }
 
   @Test
-  void anImageWithAWorkerOfItsOwnStillRunsUnderTheEarlierRole() {
+  void anImageWithAUserOfItsOwnIsRefusedTooIfTheProgramCannotBeSent() {
     server.objects.answerProbes(probe -> WITH_JAVA);
     server.objects.deny("statefulsets");
 
-    start(null);
+    assertThatThrownBy(() -> start(null)).hasMessageContaining("is not based on Gleaner's");
+    assertThat(server.job()).isNull();
+  }
 
-    assertThat(workerPod().getContainers().get(0).getCommand()).isEmpty();
-    assertThat(heard).singleElement().asString().contains("relies on the image's entry point");
+  @ParameterizedTest
+  @CsvSource({"gleaner 99.0.0, has gleaner 99.0.0", "'', has an earlier release"})
+  void anImageWithAWorkerOfAnotherReleaseIsRefused(String version, String reason) {
+    server.objects.answerProbes(probe -> reported("worker=yes", "version=" + version));
+
+    assertThatThrownBy(() -> start(null))
+        .hasMessageStartingWith("The image me/worker:1 " + reason)
+        .hasMessageContaining("Upgrade");
+    assertThat(server.job()).isNull();
   }
 
   @Test

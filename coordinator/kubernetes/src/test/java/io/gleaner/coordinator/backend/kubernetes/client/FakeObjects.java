@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer.Answer;
+import io.gleaner.jvm.PackagedFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link FakeApiServer} that keeps a run's probes and the objects of its servers. */
 public final class FakeObjects {
+  /** The line with which the probe reports an image of the release under test. */
+  static final String THIS_RELEASE = "version=" + PackagedFile.version(AnyImagePool.class)[0];
+
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern PATH = Pattern.compile(".*/namespaces/batch/(\\w+)(?:/([^/]+))?");
   private static final Pattern OWN_NAME = Pattern.compile("gleaner-(probe|server|program)-.*");
 
   private final Map<String, ObjectNode> stored = new TreeMap<>();
   private final List<Job> probes = new ArrayList<>();
-  private Function<Job, String> probeState = probe -> reported("worker=yes");
+  private Function<Job, String> probeState = probe -> reported("worker=yes", THIS_RELEASE);
   private @Nullable String defaultStorageClass = "standard";
   private String denied = "no resource";
   private int created;

@@ -13,9 +13,10 @@ import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.report.WorkerLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -686,7 +687,7 @@ class SlurmPoolTest extends PoolFixture {
     slurm.elastic = false;
     startAll();
 
-    slurm.jobs.get(0).append(".message", "No further item fits before " + FailedAttempt.TIME_LIMIT);
+    slurm.jobs.get(0).append(".message", new WorkerLine.Exit(ExitCause.TIME_LIMIT).line());
     leave(slurm.jobs.get(0), 75);
 
     assertThatThrownBy(() -> pass(2)).isInstanceOf(NoWorkersLeftException.class);

@@ -58,7 +58,12 @@ public record ImageFacts(SortedMap<String, String> values) {
     return values.containsKey("worker");
   }
 
-  public boolean hasShell() {
+  /** Returns what {@code --version} prints in the image, or an empty text if that is unknown. */
+  public String version() {
+    return values.getOrDefault("version", "");
+  }
+
+  boolean hasShell() {
     return !values.containsKey("shell");
   }
 
