@@ -49,4 +49,12 @@ class WorkerArchitectureTest {
         .because("leases count on the monotonic clock; only reports show the time of day")
         .check(classes);
   }
+
+  @Test
+  void resourcesAndTransfersKnowNoHandler() {
+    ArchitectureRules.independent("io.gleaner.worker.resources", "io.gleaner.worker.handler..")
+        .check(classes);
+    ArchitectureRules.independent("io.gleaner.worker.transfer", "io.gleaner.worker.handler..")
+        .check(classes);
+  }
 }

@@ -270,6 +270,7 @@ public final class ArchitectureRules {
             // The port and its values; what talks to a broker is in io.gleaner.queue.amqp.
             "io.gleaner.queue",
             "io.gleaner.coordinator.service.objects",
+            "io.gleaner.coordinator.launch",
             "io.gleaner.coordinator.backend")
         .should(new HaveAtMostMethods(MOST_METHODS_OF_A_PORT))
         .allowEmptyShould(true)

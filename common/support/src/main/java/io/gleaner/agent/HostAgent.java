@@ -53,12 +53,6 @@ public final class HostAgent {
   /** The file in the agent's folder that holds the current URI of the coordinator's Redis. */
   public static final String URI_FILE = "redis.uri";
 
-  /**
-   * The property by which a worker learns that it runs in a scratch folder, and where to keep files
-   * that its items leave there.
-   */
-  public static final String LEFT_FILES_PROPERTY = "gleaner.leftFiles";
-
   static final String LINK_SOCKET = "link.sock";
 
   /** How long after its connection an agent stays only to report that a worker has failed. */

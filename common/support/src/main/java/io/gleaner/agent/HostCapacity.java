@@ -1,5 +1,6 @@
 package io.gleaner.agent;
 
+import io.gleaner.config.ScratchLayout;
 import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record HostCapacity(int usual, int max) {
   /** The most items that any host runs at once. */
-  public static final int MAX_SLOTS = 1000;
+  public static final int MAX_SLOTS = ScratchLayout.MAX_WORKERS;
 
   /** Measures this machine. Throws a configuration error if not even one item fits. */
   public static HostCapacity measure(ItemResources needs, Map<String, String> env) {

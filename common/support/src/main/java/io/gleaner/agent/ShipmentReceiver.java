@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.agent.ShipmentProtocol.Reply;
+import io.gleaner.disk.TextDigest;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.resources.MemorySize;
@@ -45,9 +46,9 @@ final class ShipmentReceiver {
     }
     try {
       String found = offer.check().isEmpty() ? "" : ask(offer.check());
-      String name = "sent-" + Preparation.digest(offer.digest(), platform, found);
+      String name = "sent-" + TextDigest.of(offer.digest(), platform, found);
       if (!offer.flaw().isEmpty() && preparation.cached(name).isEmpty()) {
-        name = "sent-" + Preparation.digest(offer.digest(), platform, found, "flawed");
+        name = "sent-" + TextDigest.of(offer.digest(), platform, found, "flawed");
         report(offer.flaw());
       }
       reply(Reply.DONE, preparation.once(name, copy -> receive(offer, found, copy)).toString());

@@ -1,15 +1,16 @@
 package io.gleaner.agent;
 
 import io.gleaner.agent.WorkerProtocol.Launch;
+import io.gleaner.config.ScratchLayout;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.LeftoverProcesses;
-import io.gleaner.process.RawArguments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -139,7 +140,8 @@ final class SupervisedWorker {
     // By this argument, earlier-agent.sh finds the workers of an agent that was killed.
     words.add("-Dgleaner.session=" + System.getProperty("gleaner.session"));
     if (!launch.subfolder().isEmpty()) {
-      words.add("-D" + HostAgent.LEFT_FILES_PROPERTY + "=" + folder.resolveSibling("left-files"));
+      words.add(
+          "-D" + ScratchLayout.LEFT_FILES_PROPERTY + "=" + folder.resolveSibling("left-files"));
     }
     words.addAll(List.of("-cp", System.getProperty("java.class.path")));
     words.addAll(launch.arguments());

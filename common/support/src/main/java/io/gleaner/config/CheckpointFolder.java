@@ -5,7 +5,6 @@ import io.gleaner.disk.OwnFolder;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.notation.JobName;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,41 +23,16 @@ import org.slf4j.LoggerFactory;
  */
 public record CheckpointFolder(Path path) implements OwnFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFolder.class);
-  private static final String PREFIX = ".gleaner-checkpoints-";
+
+  /** How the name of each such folder begins. */
+  public static final String PREFIX = ".gleaner-checkpoints-";
 
   private static final String LATER_LIST = "list-";
-
-  /** The file in the state folder that has the URI of one checkpoint folder on each line. */
-  private static final String LIST = StateEntry.CHECKPOINT_FOLDERS.fileName();
 
   /** Returns a Job's folder inside {@code parent}, without creating it. */
   public static CheckpointFolder of(Path parent, JobName job, String uid) {
     String name = PREFIX + job + "-" + safe(uid);
     return new CheckpointFolder(parent.toAbsolutePath().resolve(name));
-  }
-
-  /** Returns the folders that a state folder lists. They need not exist. */
-  public static List<CheckpointFolder> listedIn(StateFolder state) {
-    // These folders get deleted, so a damaged line must never be taken for one of their parents.
-    return state
-        .note(LIST)
-        .orElse("")
-        .lines()
-        .filter(line -> line.matches("file:///\\p{Graph}*") && line.contains("/" + PREFIX))
-        .map(line -> Path.of(URI.create(line)))
-        .filter(path -> String.valueOf(path.getFileName()).startsWith(PREFIX))
-        .map(CheckpointFolder::new)
-        .toList();
-  }
-
-  /** Replaces the list of the folders that are removed together with a state folder. */
-  public static void list(StateFolder state, List<CheckpointFolder> folders) {
-    if (folders.isEmpty()) {
-      state.delete(LIST);
-    } else {
-      state.write(
-          LIST, String.join("\n", folders.stream().map(it -> it.path.toUri().toString()).toList()));
-    }
   }
 
   private static String safe(String uid) {

@@ -19,15 +19,9 @@ import java.util.stream.Stream;
  * wait for its leases. If a file cannot be written or locked, those leases merely have to expire.
  */
 public record LocalWorkers(Path folder) {
-  /** The name of the records' folder in a state folder. */
-  public static final String FOLDER = StateEntry.LOCAL_WORKERS.fileName();
 
   /** A process must not probe its own locks, because closing the probe would release them. */
   private static final Set<String> IN_THIS_PROCESS = ConcurrentHashMap.newKeySet();
-
-  public static LocalWorkers of(StateFolder state) {
-    return new LocalWorkers(state.file(FOLDER));
-  }
 
   /** Shows that a worker is alive, until it is closed or the process ends. */
   public interface Presence extends AutoCloseable {

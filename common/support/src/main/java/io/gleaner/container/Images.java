@@ -2,11 +2,12 @@ package io.gleaner.container;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.disk.TextDigest;
 import io.gleaner.failure.HostException;
 import io.gleaner.item.Digests;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
-import io.gleaner.process.ThisHost;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -190,7 +191,7 @@ public final class Images {
           preparation.once(cacheEntry(), folder -> pullInto(folder, engine)).resolve(IMAGE_FILE));
     }
     preparation.inTurn(
-        "pull-" + Preparation.digest(ThisHost.name(), name),
+        "pull-" + TextDigest.of(ThisHost.name(), name),
         () -> {
           if (find(engine).isEmpty()) {
             var _ =
@@ -225,7 +226,7 @@ public final class Images {
   }
 
   private String cacheEntry() {
-    return "image-" + Preparation.digest(name, System.getProperty("os.arch"));
+    return "image-" + TextDigest.of(name, System.getProperty("os.arch"));
   }
 
   private Image ofFile(Engine engine, Path file) {
@@ -253,8 +254,7 @@ public final class Images {
     String content =
         facts.length == 1
             ? id
-            : shortened(
-                Preparation.digest(facts[1].replaceAll("\"(Image|Hostname)\":\"[^\"]*\"", "")));
+            : shortened(TextDigest.of(facts[1].replaceAll("\"(Image|Hostname)\":\"[^\"]*\"", "")));
     return new Image(engine, program(engine), facts[0], Digests.either(id, content));
   }
 

@@ -1,7 +1,7 @@
 package io.gleaner.container;
 
+import io.gleaner.disk.TextDigest;
 import io.gleaner.item.Bytes;
-import io.gleaner.prepare.Preparation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ final class SifFiles {
   /** Returns a digest that all copies of a file share, without reading gigabytes. */
   static String digest(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return Preparation.digest(
+      return TextDigest.of(
           Bytes.wrap(in.readNBytes(HEADER_BYTES)).latin1(), Long.toString(Files.size(file)));
     }
   }

@@ -1,7 +1,5 @@
 package io.gleaner.prepare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.ErrorKind;
@@ -12,9 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,8 +24,6 @@ public final class Preparation {
 
   /** The name of the cache within the folder that Gleaner has on a host. */
   public static final String CACHE_NAME = "prepared";
-
-  private static final int DIGEST_BYTES = 8;
 
   private final Path cache;
   private final Consumer<String> progress;
@@ -165,16 +158,5 @@ public final class Preparation {
   /** Returns the error by which a worker has its host left out of the run. */
   public static GleanerException failure(String reason) {
     return new HostException(ExitCause.UNPREPARED, reason);
-  }
-
-  /** Returns 16 hexadecimal digits that identify these texts, for use in a name. */
-  public static String digest(String... parts) {
-    try {
-      byte[] text = String.join("\0", parts).getBytes(UTF_8);
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 }

@@ -1,7 +1,7 @@
 package io.gleaner.prepare;
 
 import io.gleaner.disk.OwnPath;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.gleaner.process;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.platform.RawArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

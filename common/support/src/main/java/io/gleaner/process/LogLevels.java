@@ -2,6 +2,7 @@ package io.gleaner.process;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.gleaner.ledger.Ledger;
 import org.slf4j.LoggerFactory;
 
 /** Sets the levels of loggers if Logback is the logging backend, which a library cannot assume. */
@@ -22,5 +23,10 @@ public final class LogLevels {
         logger.setLevel(Level.toLevel(level));
       }
     }
+  }
+
+  /** Keeps the workers of a run from logging the outages that the run reports once for all. */
+  public static void leaveOutagesToRun() {
+    set(Ledger.class.getName(), "ERROR");
   }
 }

@@ -39,7 +39,7 @@ public record ItemSetup(
   }
 
   /** A name without a value is GNU parallel's way to export a variable to other machines. */
-  static boolean isAssignment(String entry) {
+  public static boolean isAssignment(String entry) {
     return entry.contains("=");
   }
 

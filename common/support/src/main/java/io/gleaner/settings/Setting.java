@@ -119,7 +119,7 @@ public final class Setting<T> {
   }
 
   /** Reads a flag from the text of each of its occurrences. */
-  Settings fromArguments(List<String> texts) {
+  public Settings fromArguments(List<String> texts) {
     return read(texts, type()::fromArguments);
   }
 
@@ -142,19 +142,19 @@ public final class Setting<T> {
   }
 
   /** Returns all names on the command line, the one-letter names first. */
-  List<String> flags() {
+  public List<String> flags() {
     List<String> names = new ArrayList<>(declared.aliases);
     names.add(!names.isEmpty() && !isLong(names.get(0)) ? 1 : 0, declared.flag);
     return names;
   }
 
   /** Returns the word that stands for the value in the help. */
-  String label() {
+  public String label() {
     return declared.label;
   }
 
   /** Returns the paragraphs of the help, with the default filled in. */
-  List<String> help() {
+  public List<String> help() {
     T value = declared.defaultValue;
     return value == null
         ? declared.help
@@ -234,7 +234,7 @@ public final class Setting<T> {
     }
 
     /** Replaces the type's word for the value in the help. */
-    Builder<T> label(String word) {
+    public Builder<T> label(String word) {
       label = word;
       return this;
     }
@@ -313,7 +313,7 @@ public final class Setting<T> {
      * Ends the declaration with the paragraphs of its help, in which <code>${DEFAULT-VALUE}</code>
      * stands for the default and {@code %%} for a percent sign.
      */
-    Setting<T> help(String... paragraphs) {
+    public Setting<T> help(String... paragraphs) {
       help = List.of(paragraphs);
       return new Setting<>(this);
     }

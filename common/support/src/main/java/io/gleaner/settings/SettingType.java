@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SettingType<T> {
   /** A flag without a value. */
-  static final SettingType<Boolean> SWITCH =
+  public static final SettingType<Boolean> SWITCH =
       new Single<>("", "boolean", Boolean::valueOf) {
         @Override
         Boolean emptyValue() {
@@ -142,7 +142,7 @@ public abstract class SettingType<T> {
   static final SettingType<List<String>> COMMA_LIST =
       new Several<String>("LIST", "[]intOrString", Function.identity()) {
         @Override
-        boolean isRepeatable() {
+        public boolean isRepeatable() {
           return false;
         }
 
@@ -202,7 +202,7 @@ public abstract class SettingType<T> {
     return null;
   }
 
-  boolean isRepeatable() {
+  public boolean isRepeatable() {
     return false;
   }
 
@@ -277,7 +277,7 @@ public abstract class SettingType<T> {
     }
 
     @Override
-    boolean isRepeatable() {
+    public boolean isRepeatable() {
       return true;
     }
   }

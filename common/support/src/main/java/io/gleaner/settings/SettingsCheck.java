@@ -293,7 +293,7 @@ public final class SettingsCheck {
   }
 
   /** Returns whether the warning of an item's timeout would be due before the item has run. */
-  static boolean warnsBeforeStart(Settings settings) {
+  public static boolean warnsBeforeStart(Settings settings) {
     return settings.has(WARN_SIGNAL)
         && settings.getOrNull(ITEM_TIMEOUT) != null
         && settings.get(WARN_SIGNAL).lead().compareTo(settings.get(ITEM_TIMEOUT)) >= 0;

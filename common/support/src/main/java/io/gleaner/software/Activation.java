@@ -1,5 +1,6 @@
 package io.gleaner.software;
 
+import io.gleaner.disk.TextDigest;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
 import java.io.IOException;
@@ -59,7 +60,7 @@ public record Activation(Path folder, Map<String, String> variables) {
   private static Software build(Software recipe, Map<String, String> env, Preparation preparation) {
     SoftwareFiles files = SoftwareFiles.of(recipe);
     // Sent files all have one time, so only the path tells two versions of a large file apart.
-    String name = "built-" + Preparation.digest(recipe.root().toString(), files.digest(), system());
+    String name = "built-" + TextDigest.of(recipe.root().toString(), files.digest(), system());
     Preparation.Build script =
         copy -> {
           files.copyTo(copy);

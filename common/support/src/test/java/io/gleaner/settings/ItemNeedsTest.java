@@ -9,6 +9,8 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.item.WorkItem;
+import io.gleaner.options.HandlerOptions;
+import io.gleaner.options.SettingOptions;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;

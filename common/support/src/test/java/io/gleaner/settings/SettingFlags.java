@@ -1,5 +1,6 @@
 package io.gleaner.settings;
 
+import io.gleaner.options.SettingOptions;
 import java.util.List;
 import picocli.CommandLine;
 

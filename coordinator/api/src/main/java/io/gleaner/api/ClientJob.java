@@ -3,9 +3,10 @@ package io.gleaner.api;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.control.ItemCancellation;
+import io.gleaner.coordinator.job.session.ItemStates;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.lifecycle.RateChange;
+import io.gleaner.coordinator.job.session.RateChange;
+import io.gleaner.coordinator.spi.Checked;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.EndWait;
 import io.gleaner.coordinator.submitted.JobRemoval;
@@ -146,10 +147,10 @@ final class ClientJob implements Job {
 
   @Override
   public void cancelItems(long... indexes) {
-    List<Long> checked = StartedJob.checked(indexes);
+    List<Long> checked = RunnerJob.checked(indexes);
     control(
         (session, call) -> {
-          var _ = ItemCancellation.of(session, checked);
+          var _ = ItemStates.cancel(session, checked, at -> ItemStates.noSuchItem(session, at));
         },
         attached -> attached.cancelItems(indexes));
   }
@@ -209,7 +210,9 @@ final class ClientJob implements Job {
           }
           var _ = session.summary();
           try (Job attached =
-              new JobBuilder(job.name()).servers(client.servers().endpoints()).attach()) {
+              new JobBuilder(job.name())
+                  .servers(client.servers().endpoints())
+                  .attach("Controlling a Job that was not submitted")) {
             // This throws if the name has passed to a later Job.
             var _ = session.summary();
             ofOtherKind.accept(attached);

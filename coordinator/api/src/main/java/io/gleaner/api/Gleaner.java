@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.spi.Checked;
 import io.gleaner.coordinator.submitted.JobPattern;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;

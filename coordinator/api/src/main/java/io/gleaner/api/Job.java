@@ -60,9 +60,7 @@ public interface Job extends AutoCloseable {
    * @return the cause and its remedy, or nothing if the Job is moving, is over, or only waits for a
    *     retry delay or its rate limit
    */
-  default Optional<Standstill> standstill() {
-    throw new UnsupportedOperationException("standstill");
-  }
+  Optional<Standstill> standstill();
 
   /**
    * Returns one result for each item, in the order in which the items end. Failed items and the
@@ -98,9 +96,7 @@ public interface Job extends AutoCloseable {
    *
    * @return a sequential stream, valid until this handle is closed
    */
-  default Stream<Result> failures() {
-    throw new UnsupportedOperationException("failures");
-  }
+  Stream<Result> failures();
 
   /**
    * Waits until the Job has ended and no item runs any more.
@@ -133,18 +129,14 @@ public interface Job extends AutoCloseable {
    * once; {@link #summary} shows {@link JobSummary.State#SUSPENDED} afterwards. Does nothing if the
    * Job has ended, and the Job completes if the running items were its last.
    */
-  default void suspendAfterRunningItems() {
-    throw new UnsupportedOperationException("suspendAfterRunningItems");
-  }
+  void suspendAfterRunningItems();
 
   /**
    * Fails the Job with the reason {@code Cancelled}, and stops its running items. It returns at
    * once; {@link #await()} waits until they have stopped. Finished results are kept, and {@link
    * #retry} reopens the Job. Does nothing if the Job has ended.
    */
-  default void cancel() {
-    throw new UnsupportedOperationException("cancel");
-  }
+  void cancel();
 
   /**
    * Cancels single items while the others continue. A running item is stopped, and a waiting one
@@ -155,9 +147,7 @@ public interface Job extends AutoCloseable {
    * @throws IllegalArgumentException if an index is negative
    * @throws JobException if the Job has no item with one of the indexes; nothing is cancelled then
    */
-  default void cancelItems(long... indexes) {
-    throw new UnsupportedOperationException("cancelItems");
-  }
+  void cancelItems(long... indexes);
 
   /** Lets a suspended Job continue. Does nothing if the Job is not suspended. */
   void resume();
@@ -182,9 +172,7 @@ public interface Job extends AutoCloseable {
    * @throws IllegalArgumentException if the text is neither
    * @throws JobException if the Job has ended
    */
-  default void setRate(String rate) {
-    throw new UnsupportedOperationException("setRate");
-  }
+  void setRate(String rate);
 
   /**
    * Puts all failed items back into the queue with fresh attempts, and reopens the Job if it has
@@ -204,9 +192,7 @@ public interface Job extends AutoCloseable {
    *
    * @throws JobException if the Job was applied from a manifest, or the thread is interrupted
    */
-  default void delete() {
-    throw new UnsupportedOperationException("delete");
-  }
+  void delete();
 
   /**
    * Releases everything that this handle has started. Unless it is attached, this stops the

@@ -1,48 +1,25 @@
 package io.gleaner.api;
 
-import io.gleaner.command.ArrayIndexUse;
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.SlotPlan;
-import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.local.LocalBackend;
-import io.gleaner.coordinator.backend.local.ProcessBudget;
-import io.gleaner.coordinator.backend.local.ResourceBudget;
-import io.gleaner.coordinator.control.Caller;
-import io.gleaner.coordinator.control.JobLocator;
-import io.gleaner.coordinator.control.MessageList;
-import io.gleaner.coordinator.control.RerunOptions;
-import io.gleaner.coordinator.control.StoredInputRules;
-import io.gleaner.coordinator.controller.job.JobSpec;
-import io.gleaner.coordinator.inprocess.InProcessWorker;
+import static io.gleaner.coordinator.spi.Checked.require;
+
 import io.gleaner.coordinator.input.ItemFormat;
-import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.input.UsedKeys;
-import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.sources.Surroundings;
-import io.gleaner.coordinator.job.sources.WorkSources;
-import io.gleaner.coordinator.messages.Until;
-import io.gleaner.coordinator.revision.Redo;
-import io.gleaner.coordinator.revision.Work;
+import io.gleaner.coordinator.input.Until;
+import io.gleaner.coordinator.spi.Checked;
+import io.gleaner.coordinator.spi.Items;
+import io.gleaner.coordinator.spi.JobHandle;
+import io.gleaner.coordinator.spi.JobRequest;
+import io.gleaner.coordinator.spi.JobRunner;
 import io.gleaner.endpoint.Endpoints;
-import io.gleaner.failure.FrontEnd;
-import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
-import io.gleaner.item.Bytes;
-import io.gleaner.ledger.InputRule;
+import io.gleaner.endpoint.ServerUri;
 import io.gleaner.notation.JobName;
 import io.gleaner.notation.Quantities;
 import io.gleaner.retry.FailureRule;
-import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.JsonFields;
 import io.gleaner.settings.Naming;
-import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.settings.WarnSignal;
-import io.gleaner.software.Software;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.hosted.HostedHandler;
 import java.net.URI;
@@ -51,14 +28,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,16 +49,19 @@ public final class JobBuilder {
   private final @Nullable JobName name;
   private final Map<String, String> env = new HashMap<>(System.getenv());
   private @Nullable Items items;
-  private final QueueSettings queue = new QueueSettings();
+  private @Nullable String queueName;
+  private @Nullable ServerUri queueBroker;
+  private @Nullable Path messageLog;
+  private @Nullable Until until;
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
   private @Nullable HostedHandler hosted;
-  private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
-  private Redo redo = Redo.NOTHING;
+  private boolean refresh;
+  private boolean redoAll;
+  private final Set<Long> redo = new HashSet<>();
   private boolean newCommand;
   private Settings settings = Settings.NONE;
-  private int parallelism = Runtime.getRuntime().availableProcessors();
-  private boolean parallelismGiven;
+  private OptionalInt parallelism = OptionalInt.empty();
   private @Nullable Workers place;
   private @Nullable Endpoints servers;
   private List<String> workerJavaOptions = List.of();
@@ -138,7 +119,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder jsonItems(Collection<?> values) {
-    items = Items.ofJson(values);
+    items = Items.ofJson(values, Json.FOR_LISTS);
     return this;
   }
 
@@ -150,7 +131,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder jsonItems(Stream<?> values) {
-    items = Items.ofJson(values);
+    items = Items.ofJson(values, Json.FOR_LISTS);
     return this;
   }
 
@@ -162,7 +143,7 @@ public final class JobBuilder {
    */
   public JobBuilder jsonItems(Supplier<? extends Stream<?>> values) {
     Objects.requireNonNull(values);
-    items = Items.supplied(() -> Items.ofJson(values.get()));
+    items = Items.supplied(() -> Items.ofJson(values.get(), Json.FOR_LISTS));
     return this;
   }
 
@@ -200,7 +181,7 @@ public final class JobBuilder {
    * JobException} until that file is removed.
    */
   public JobBuilder itemsFromQueue(String queueName) {
-    queue.name = Objects.requireNonNull(queueName);
+    this.queueName = Objects.requireNonNull(queueName);
     return this;
   }
 
@@ -209,7 +190,7 @@ public final class JobBuilder {
    * GLEANER_FROM_BROKER}, or else the Job's own broker.
    */
   public JobBuilder fromBroker(URI broker) {
-    queue.broker = Checked.argument(() -> Endpoints.sourceBroker(broker));
+    queueBroker = Checked.argument(() -> Endpoints.sourceBroker(broker));
     return this;
   }
 
@@ -218,19 +199,19 @@ public final class JobBuilder {
    * they are taken. The default is {@code NAME.messages.jsonl} in the working folder.
    */
   public JobBuilder messageLog(Path file) {
-    queue.log = Objects.requireNonNull(file);
+    messageLog = Objects.requireNonNull(file);
     return this;
   }
 
   /** Makes {@link #itemsFromQueue} take messages until one has the header {@code gleaner-end}. */
   public JobBuilder untilEndMessage() {
-    queue.until = new Until.EndMessage();
+    until = new Until.EndMessage();
     return this;
   }
 
   /** Makes {@link #itemsFromQueue} take messages until none has come for this long. */
   public JobBuilder untilSilence(Duration duration) {
-    queue.until = Checked.argument(() -> new Until.Silence(duration));
+    until = Checked.argument(() -> new Until.Silence(duration));
     return this;
   }
 
@@ -401,7 +382,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder refresh() {
-    mode = RerunOptions.Mode.REFRESH;
+    refresh = true;
     return this;
   }
 
@@ -413,11 +394,7 @@ public final class JobBuilder {
    */
   public JobBuilder redo(long index) {
     require(index >= 0, "The index of an item must not be negative.");
-    redo =
-        new Redo(
-            redo.all(),
-            Stream.concat(redo.numbers().stream(), Stream.of(index + 1))
-                .collect(Collectors.toSet()));
+    redo.add(index + 1);
     return this;
   }
 
@@ -432,7 +409,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder redoAll() {
-    redo = new Redo(true, redo.numbers());
+    redoAll = true;
     return this;
   }
 
@@ -502,8 +479,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder parallelism(int count) {
-    this.parallelism = count;
-    this.parallelismGiven = true;
+    parallelism = OptionalInt.of(count);
     return this;
   }
 
@@ -1042,65 +1018,11 @@ public final class JobBuilder {
   public Job start() {
     Items given = requireItems();
     try {
-      return start(given);
+      return run("start()", runner -> runner.start(request(), given));
     } catch (RuntimeException e) {
       given.release();
       throw e;
     }
-  }
-
-  private Job start(Items given) {
-    MessageList messages = messages();
-    // A redo of the logged messages is a refresh that takes no new round.
-    RerunOptions.Mode mode = messages != null && redo.all() ? RerunOptions.Mode.REFRESH : this.mode;
-    JobDescription description = describe(given, messages != null, mode);
-    Work work =
-        JobException.translating(() ->
-            new Work(
-                description.handler(),
-                description.command(),
-                description.reading(env),
-                List.of(),
-                List.of()));
-    try {
-      RerunOptions.check(
-          mode,
-          name != null,
-          work,
-          newCommand,
-          redo,
-          settings.get(JobSettings.DISCARD_RESULTS),
-          FrontEnd.JAVA);
-      if (description.handler().hasSoftware()) {
-        Software.check(settings.get(JobSettings.SOFTWARE));
-      }
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-    HostedHandler own = hosted == null ? null : hosted.copy();
-    WorkerBackend backend = own == null ? backend(description) : hostedBackend(description, own);
-    RerunOptions options =
-        new RerunOptions(
-            mode,
-            JobException.translating(() -> description.ledgerSpec(InputRule.RAW, given::first)),
-            work,
-            backend.workingFolder(),
-            JobException.translating(() -> WorkSources.of(description, env, surroundings(backend))),
-            newCommand,
-            redo,
-            FrontEnd.JAVA);
-    Consumer<JobSummary> progress = onProgress != null ? onProgress : summary -> {};
-    return JobException.translating(() ->
-        StartedJob.start(
-            locator(),
-            name,
-            description,
-            given,
-            messages,
-            options,
-            backend,
-            own == null ? () -> {} : own::requireStopped,
-            progress));
   }
 
   /**
@@ -1121,74 +1043,84 @@ public final class JobBuilder {
    */
   public Job fill() {
     require(name != null, "Workers find a filled Job by its name: use Gleaner.job(name).");
-    JobName known = Objects.requireNonNull(name);
     Items given = requireItems();
     try {
-      return fill(known, given);
+      JobRequest request = request();
+      checkForFill();
+      return run("fill()", runner -> runner.fill(request, given));
     } finally {
       given.release();
     }
   }
 
-  private Job fill(JobName known, Items given) {
-    MessageList messages = messages();
-    checkForFill();
-    JobLocator locator = JobException.translating(this::locator);
-    require(
-        locator.configured().isPresent(),
-        "fill() needs the servers that the workers use: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER.");
-    String uid =
-        JobException.translating(() ->
-            new JobFill(locator, given, messages, settings)
-                .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
-    return new AttachedJob(locator, known, uid);
-  }
-
   /**
-   * Creates a Job that lives wholly on the servers, unless a submitted Job has this name already.
-   * It returns that Job, whether it is running or has ended, without reading the items or comparing
-   * the settings. Every replica of a service may therefore submit the same name; {@link
-   * Job#created} tells whether this call has created it. The workers of {@link
-   * GleanerClient#worker} run its items.
+   * Finds the existing Job of this name, whether a Java program, {@code gleaner run} or a manifest
+   * created it, and whether or not it is running. Only {@link #servers}, {@link #stateHome} and
+   * {@link #onNotice} apply.
    *
-   * <p>No item runs before the whole list is in the queue. If the list throws, or this process
-   * dies, nothing has run, and the next caller starts afresh with its own list. A call that finds
-   * another submission under way waits for it. The items are read on the calling thread, and an
-   * exception of theirs is passed on unchanged.
-   *
-   * <p>This writes no file, and the Job keeps no results, so {@link #stateHome} and {@link
-   * #discardResults} have no effect.
-   *
-   * @return a handle. If this builder is from a {@link GleanerClient}, it needs no closing;
-   *     <p>/** Finds the existing Job of this name, whether a Java program, {@code gleaner run} or
-   *     a manifest created it, and whether or not it is running. Only {@link #servers}, {@link
-   *     #stateHome} and {@link #onNotice} apply.
    * @return a handle that starts no workers, and leaves the Job running when it is closed
    * @throws IllegalArgumentException if this builder has no name
    * @throws JobException if there is no such Job
    */
   public Job attach() {
-    JobName known = name;
-    require(known != null, "Only a Job with a name can be attached to: use Gleaner.job(name).");
-    return JobException.translating(
-        () -> AttachedJob.find(locator(), Objects.requireNonNull(known)));
+    return attach("attach()");
   }
 
-  private @Nullable MessageList messages() {
+  /** Attaches for a purpose that the error names if the program lacks the code for it. */
+  Job attach(String need) {
+    require(name != null, "Only a Job with a name can be attached to: use Gleaner.job(name).");
+    return run(need, runner -> runner.attach(request(null)));
+  }
+
+  private static Job run(String need, Function<JobRunner, JobHandle> action) {
+    return new RunnerJob(JobException.translating(() -> action.apply(JobRunner.find(need))));
+  }
+
+  JobRequest request() {
+    if (queueName == null) {
+      require(
+          queueBroker == null && messageLog == null && until == null,
+          "fromBroker, messageLog, untilEndMessage and untilSilence work only with itemsFromQueue.");
+      return request(null);
+    }
     require(
-        queue.name == null || !settings.get(JobSettings.DISCARD_RESULTS),
+        !settings.get(JobSettings.DISCARD_RESULTS),
         "itemsFromQueue() needs the results to know which messages have run: leave discardResults() out.");
-    return Checked.argument(() -> queue.list(name, mode != RerunOptions.Mode.REPEAT, env))
-        .orElse(null);
+    require(
+        name != null,
+        "itemsFromQueue needs a name for the Job and its log: use Gleaner.job(name).");
+    return request(new JobRequest.SourceQueue(queueName, queueBroker, messageLog, until));
+  }
+
+  private JobRequest request(JobRequest.@Nullable SourceQueue queue) {
+    Consumer<JobSummary> listener = onProgress;
+    return new JobRequest(
+        name,
+        Map.copyOf(env),
+        queue,
+        command,
+        handler,
+        hosted,
+        refresh,
+        redoAll,
+        Set.copyOf(redo),
+        newCommand,
+        settings,
+        parallelism,
+        place == null ? null : place.place(),
+        servers,
+        workerJavaOptions,
+        listener == null ? job -> {} : job -> listener.accept(new JobSummary(job)),
+        onNotice);
   }
 
   /** Returns the given items. A Job that takes messages has none in advance. */
-  private Items requireItems() {
+  Items requireItems() {
     return givenItems().produced();
   }
 
   private Items givenItems() {
-    if (queue.name != null) {
+    if (queueName != null) {
       require(items == null, "The items come from itemsFromQueue or from a list, not from both.");
       return Items.of(List.of());
     }
@@ -1203,10 +1135,10 @@ public final class JobBuilder {
         "fill() starts no workers, so it cannot apply %s. Configure the workers where you run gleaner worker, or call start() instead."
             .formatted(String.join(", ", forWorkers)));
     require(
-        (mode == RerunOptions.Mode.REPEAT || queue.name != null) && redo.numbers().isEmpty(),
+        (!refresh || queueName != null) && redo.isEmpty(),
         "refresh() and redo() must know the command, and fill() does not. For a new list, use redoAll(), another name or gleaner fill --update.");
     require(
-        !(newCommand && redo.all()),
+        !(newCommand && redoAll),
         "newCommand() keeps the finished items, and redoAll() runs them again: leave one out.");
     require(
         onProgress == null,
@@ -1224,7 +1156,7 @@ public final class JobBuilder {
         Stream.of(
                 Map.entry("command()", !command.isEmpty()),
                 Map.entry("handler()", handler != null || hosted != null),
-                Map.entry("parallelism()", parallelismGiven),
+                Map.entry("parallelism()", parallelism.isPresent()),
                 Map.entry("on()", place != null),
                 Map.entry("workerJavaOptions()", !workerJavaOptions.isEmpty()))
             .filter(Map.Entry::getValue)
@@ -1252,180 +1184,5 @@ public final class JobBuilder {
     List<T> entries = new ArrayList<>(settings.get(setting));
     entries.add(entry);
     return set(setting, List.copyOf(entries));
-  }
-
-  /** Only a named Job can be repeated, so no other pays for reading the whole class path. */
-  private Surroundings surroundings(WorkerBackend backend) {
-    return handler == null || name == null
-        ? backend.surroundings()
-        : backend
-            .surroundings()
-            .withJavaOptions(workerJavaOptions)
-            .withLibraries(new WorkerJvm(handler, workerJavaOptions).libraries());
-  }
-
-  private WorkerBackend hostedBackend(JobDescription description, HostedHandler own) {
-    require(
-        place == null && workerJavaOptions.isEmpty(),
-        "A handler object runs in this JVM, so on() and workerJavaOptions() cannot apply. To use other JVMs, call handler() with a class.");
-    boolean hasConcurrency = settings.has(JobSettings.CONCURRENCY);
-    require(
-        !(hasConcurrency && parallelismGiven),
-        "For a handler object, parallelism() and concurrency() mean the same: leave one out.");
-    HandlerSettings handling = description.handler();
-    SlotPlan wanted =
-        SlotPlan.ofSlots(
-            hasConcurrency ? handling.concurrency() : parallelism, handling, /* onDemand= */ false);
-    SlotPlan plan =
-        JobException.translating(() ->
-            ResourceBudget.fit(
-                wanted,
-                parallelismGiven || hasConcurrency,
-                /* countsItems= */ true,
-                handling,
-                env,
-                onNotice));
-    return new LocalBackend(
-        description,
-        plan,
-        JobSpec.DEFAULT_BACKOFF_LIMIT,
-        job -> InProcessWorker.of(job, handling, own));
-  }
-
-  private WorkerBackend backend(JobDescription description) {
-    WorkerJvm jvm = new WorkerJvm(handler, workerJavaOptions);
-    boolean countsItems = handler == null && !settings.has(JobSettings.CONCURRENCY);
-    if (place != null) {
-      OptionalInt count = parallelismGiven ? OptionalInt.of(parallelism) : OptionalInt.empty();
-      Optional<Endpoints> configured = JobException.translating(this::locator).configured();
-      return place.backend(
-          new Workers.Request(
-              description,
-              count,
-              !countsItems,
-              jvm,
-              configured,
-              Map.copyOf(env),
-              Notices.to(onNotice)));
-    }
-    SlotPlan wanted =
-        countsItems
-            ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
-            : SlotPlan.ofWorkers(parallelism, description.handler());
-    SlotPlan plan =
-        JobException.translating(() -> {
-          ProcessBudget.requireRoom(/* inProcess= */ false);
-          return ResourceBudget.fit(
-              wanted, parallelismGiven, countsItems, description.handler(), env, onNotice);
-        });
-    if (handler == null) {
-      plan = ProcessBudget.fit(plan, onNotice);
-    }
-    return new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
-  }
-
-  private JobDescription describe(Items items, boolean fromQueue, RerunOptions.Mode mode) {
-    ItemFormat format = items.format();
-    List<String> words =
-        command.isEmpty() && settings.has(JobSettings.PYTHON)
-            ? List.of(PythonHandler.DEFAULT_INTERPRETER)
-            : command;
-    require(
-        handler != null || hosted != null || !words.isEmpty(),
-        "The Job has nothing to run: call command or handler.");
-    require(
-        parallelism >= 1 && parallelism <= SlotPlan.MAX_PARALLELISM,
-        "parallelism must be between 1 and %s, not %s."
-            .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
-    Settings all = place == null ? settings : PythonHandler.sendingSource(settings);
-    if (place instanceof KubernetesWorkers pods && all.has(JobSettings.CONTAINER)) {
-      require(
-          pods.runs(all.get(JobSettings.CONTAINER))
-              && !all.has(JobSettings.CONTAINER_ENGINE)
-              && !all.has(JobSettings.CONTAINER_ARG),
-          "Pods run the image of KubernetesWorkers.image: leave out container, containerEngine and containerArg.");
-      all = all.without(JobSettings.CONTAINER);
-    }
-    JobName named = name;
-    if (mode == RerunOptions.Mode.REFRESH
-        || (named != null
-            && JobException.translating(
-                () -> JobFiles.wereRefreshed(StateFolder.of(named, env))))) {
-      all = all.with(JobSettings.PLANNED, true);
-    }
-    if (format == ItemFormat.CSV) {
-      all = all.with(JobSettings.COLUMNS, true);
-    }
-    if (handler != null) {
-      all =
-          all.with(JobSettings.CLASSPATH, WorkerJvm.locationOf(handler).toString())
-              .with(JobSettings.HANDLER, handler.getName());
-    }
-    if (hosted != null) {
-      all = hosted.addTo(all);
-    }
-    JobDescription description =
-        JobDescription.of(format, words.stream().map(Bytes::utf8).toList(), all);
-    Supplier<StoredInputRules> stored = () -> new StoredInputRules(locator(), named);
-    description = withFields(description, items, fromQueue, stored);
-    description.check(Naming.METHOD, (method, problem) -> require(false, method + " " + problem));
-    if (handler != null) {
-      WorkerJvm.requireInstantiable(handler);
-    }
-    if (!settings.has(JobSettings.DRAIN)) {
-      description = description.with(description.handler().withAttendedDrain());
-    }
-    description = description.read(env);
-    ArrayIndexUse index = new ArrayIndexUse(description.handler(), description.reading(env), env);
-    return description
-        .with(JobException.translating(() -> index.settings(() -> stored.get().areStrict())))
-        .forRun();
-  }
-
-  /** Turns on columns if the command names a field of the items, as {@link JsonFields} has it. */
-  private static JobDescription withFields(
-      JobDescription job, Items items, boolean fromQueue, Supplier<StoredInputRules> stored) {
-    JsonFields fields = new JsonFields(job.handler(), job.command());
-    if (!fields.arePossible()) {
-      return job;
-    }
-    return JobException.translating(() -> {
-      Optional<ItemSource> list = fromQueue ? Optional.empty() : items.preview();
-      StoredInputRules rules = stored.get();
-      boolean named =
-          list.isEmpty()
-              ? fields.areExpected()
-              : items.first().isEmpty()
-                  ? rules.giveColumns().orElseGet(fields::areExpected)
-                  : UsedKeys.haveAny(fields, list.get());
-      return named && rules.areStrict()
-          ? job.with(fromQueue ? fields.withColumnsOfMessages() : fields.withColumns())
-          : job;
-    });
-  }
-
-  private JobLocator locator() {
-    Map<String, String> copy = Map.copyOf(env);
-    Optional<Endpoints> configured =
-        Optional.ofNullable(servers).or(() -> Endpoints.find(Map.of(), copy));
-    return new JobLocator(new Program(copy, Notices.to(onNotice)), configured, Duration.ZERO);
-  }
-
-  private static void require(boolean valid, String message) {
-    if (!valid) {
-      throw new IllegalArgumentException(message);
-    }
-  }
-
-  private record Program(Map<String, String> env, Notices notices) implements Caller {
-    @Override
-    public FrontEnd frontEnd() {
-      return FrontEnd.JAVA;
-    }
-
-    @Override
-    public void say(String sentence) {
-      notices.say(sentence);
-    }
   }
 }

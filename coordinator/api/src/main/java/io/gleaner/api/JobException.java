@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.spi.CarriedError;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import java.util.function.Supplier;
@@ -14,6 +15,9 @@ public sealed class JobException extends RuntimeException permits ServersUnavail
 
   /** Returns the exception that tells the caller about an error of any kind. */
   static JobException of(Throwable error) {
+    if (error instanceof CarriedError carrier) {
+      return of(carrier.error());
+    }
     String message =
         error instanceof GleanerException
             ? GleanerException.messageFor(FrontEnd.JAVA, error)
@@ -25,7 +29,7 @@ public sealed class JobException extends RuntimeException permits ServersUnavail
   static <T> T translating(Supplier<T> work) {
     try {
       return work.get();
-    } catch (GleanerException | LinkageError e) {
+    } catch (GleanerException | CarriedError | LinkageError e) {
       throw of(e);
     }
   }

@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.spi.Items;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.util.Objects;
@@ -18,6 +19,10 @@ final class Json {
 
   /** For such Jobs whose input rule has no {@link io.gleaner.ledger.InputRule#zones}. */
   static final Json WITHOUT_ZONES = new Json(() -> OwnConversions.WITHOUT_ZONES);
+
+  /** The two conversions above, of which the input rule of a Job chooses one. */
+  static final Items.JsonWriters FOR_LISTS =
+      new Items.JsonWriters(SORTED::write, WITHOUT_ZONES::write);
 
   /** For the items of Jobs that 0.7.0 has submitted. */
   static final Json OF_070 = new Json(() -> OwnConversions.OF_070);

@@ -1,28 +1,8 @@
 package io.gleaner.api;
 
-import io.gleaner.container.Images;
-import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.bundle.JavaRuntime;
-import io.gleaner.coordinator.backend.kubernetes.Cluster;
-import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
-import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
-import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
-import io.gleaner.coordinator.backend.kubernetes.PodEndpoints;
-import io.gleaner.coordinator.backend.kubernetes.PodProgram;
-import io.gleaner.coordinator.backend.kubernetes.RunSettings;
-import io.gleaner.coordinator.backend.kubernetes.RunSettings.PodTemplate;
-import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
-import io.gleaner.coordinator.concurrent.RetryLoop;
-import io.gleaner.coordinator.controller.job.JobSpec;
-import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.sources.Expectations;
-import io.gleaner.endpoint.Endpoints;
-import io.gleaner.item.Bytes;
+import io.gleaner.coordinator.spi.RemotePlace;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +23,11 @@ public final class KubernetesWorkers extends Workers {
   private @Nullable String cpu;
   private @Nullable String memory;
   private @Nullable Path podTemplate;
-  private Optional<String> clusterBroker = Optional.empty();
-  private Optional<String> clusterLedger = Optional.empty();
-  private String serverImage = ServerSettings.DEFAULT.image();
-  private String serverMemory = ServerSettings.DEFAULT.memory();
-  private String serverStorage = ServerSettings.DEFAULT.storage();
+  private @Nullable String clusterBroker;
+  private @Nullable String clusterLedger;
+  private @Nullable String serverImage;
+  private @Nullable String serverMemory;
+  private @Nullable String serverStorage;
   private @Nullable String serverStorageClass;
 
   private KubernetesWorkers(String image) {
@@ -150,8 +130,8 @@ public final class KubernetesWorkers extends Workers {
    * @return these options
    */
   public KubernetesWorkers clusterAddresses(String broker, String ledger) {
-    clusterBroker = Optional.of(broker);
-    clusterLedger = Optional.of(ledger);
+    clusterBroker = Objects.requireNonNull(broker);
+    clusterLedger = Objects.requireNonNull(ledger);
     return this;
   }
 
@@ -200,73 +180,22 @@ public final class KubernetesWorkers extends Workers {
     return this;
   }
 
-  boolean runs(String container) {
-    return image.equals(Images.withoutScheme(container));
-  }
-
   @Override
-  WorkerBackend backend(Request request) {
-    if (request.job().handler().hasSoftware()) {
-      throw new IllegalArgumentException(
-          "software cannot be used on Kubernetes: put the software into the pods' image.");
-    }
-    int pods =
-        request
-            .parallelism()
-            .orElseThrow(() -> new IllegalArgumentException("How many pods? Call parallelism."));
-    return JobException.translating(() -> backend(request, pods));
-  }
-
-  private WorkerBackend backend(Request request, int pods) {
-    JobDescription job = request.job();
-    Optional<Endpoints> configured =
-        request
-            .servers()
-            .map(outside -> PodEndpoints.inside(outside, clusterBroker, clusterLedger));
-    ClusterJob.WorkerPod pod =
-        ClusterJob.WorkerPod.of(
-                new ClusterJob.ContainerSettings(image, "IfNotPresent", pullSecret, cpu, memory),
-                job.handler(),
-                job.command().stream().map(Bytes::text).toList(),
-                /* manifest= */ null,
-                request.env())
-            .expecting(new Expectations(job, request.env()).variables());
-    Cluster.ClusterAddress address = new Cluster.ClusterAddress(kubeconfig, context, namespace);
-    return new KubernetesBackend(
-        stop ->
-            ClusterConnector.find(request.env())
-                .connect(address, new RetryLoop(stop, request.notices())),
-        configured,
-        (name, servers) ->
-            new ClusterJob(
-                name,
-                "",
-                servers,
-                pods,
-                JobSpec.DEFAULT_BACKOFF_LIMIT,
-                job.policy().activeDeadline(),
-                pod,
-                new ClusterJob.After(/* keep= */ false, /* ttl= */ null)),
-        new RunSettings(
-            podTemplate == null ? null : PodTemplate.read(podTemplate),
-            job.handler(),
-            new ServerSettings(serverImage, serverMemory, serverStorage, serverStorageClass),
-            /* privateServer= */ configured.isEmpty(),
-            program(request)));
-  }
-
-  private static PodProgram program(Request request) {
-    WorkerJvm jvm = request.jvm();
-    Class<?> handler = jvm.handler();
-    List<Path> classPath = new ArrayList<>(jvm.classPath().stream().map(Path::of).toList());
-    Path location = handler == null ? null : WorkerJvm.locationOf(handler);
-    if (location != null) {
-      classPath.add(location);
-    }
-    return new PodProgram(
-        () -> classPath,
-        jvm.javaOptions(),
-        new JavaRuntime(request.env(), /* allModules= */ handler != null),
-        location);
+  RemotePlace place() {
+    return new RemotePlace.Kubernetes(
+        image,
+        kubeconfig,
+        context,
+        namespace,
+        pullSecret,
+        cpu,
+        memory,
+        podTemplate,
+        clusterBroker,
+        clusterLedger,
+        serverImage,
+        serverMemory,
+        serverStorage,
+        serverStorageClass);
   }
 }

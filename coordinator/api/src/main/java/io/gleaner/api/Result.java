@@ -1,8 +1,8 @@
 package io.gleaner.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.gleaner.coordinator.store.ResultOutput;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.output.ResultOutput;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;

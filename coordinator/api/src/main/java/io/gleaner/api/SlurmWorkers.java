@@ -1,19 +1,11 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.slurm.SlurmBackend;
-import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
-import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
-import io.gleaner.coordinator.controller.job.JobSpec;
-import io.gleaner.coordinator.gateway.GatewayAddress;
-import io.gleaner.worker.cli.WorkerMain;
-import java.io.File;
+import io.gleaner.coordinator.spi.RemotePlace;
+import io.gleaner.coordinator.spi.RemotePlace.Slurm;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 
 /**
  * Runs a Job's workers on a Slurm cluster, as {@code gleaner run --on slurm} does. The nodes must
@@ -25,10 +17,10 @@ import java.util.function.UnaryOperator;
  * }</pre>
  */
 public final class SlurmWorkers extends Workers {
-  private final SlurmSettings settings;
+  private final Slurm place;
 
-  private SlurmWorkers(SlurmSettings settings) {
-    this.settings = settings;
+  private SlurmWorkers(Slurm place) {
+    this.place = checked(place, "SlurmWorkers");
   }
 
   /**
@@ -40,8 +32,8 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if an option cannot be used, such as {@code --array}
    */
   public static SlurmWorkers of(String... sbatchOptions) {
-    return new SlurmWorkers(SlurmSettings.builder().build())
-        .with(it -> it.options(SbatchOptions.of(List.of(sbatchOptions))));
+    return new SlurmWorkers(
+        new Slurm(List.of(sbatchOptions), null, null, null, null, 0, /* requeue= */ false));
   }
 
   /**
@@ -52,7 +44,15 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the address has another form
    */
   public SlurmWorkers address(String address) {
-    return with(it -> it.address(GatewayAddress.parse(address)));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            Objects.requireNonNull(address),
+            place.folder(),
+            place.idleTimeout(),
+            place.maxPending(),
+            place.cpuMemory(),
+            place.requeue()));
   }
 
   /**
@@ -63,7 +63,15 @@ public final class SlurmWorkers extends Workers {
    * @return a copy with this folder
    */
   public SlurmWorkers sharedFolder(Path folder) {
-    return with(it -> it.folder(Objects.requireNonNull(folder)));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            place.address(),
+            Objects.requireNonNull(folder),
+            place.idleTimeout(),
+            place.maxPending(),
+            place.cpuMemory(),
+            place.requeue()));
   }
 
   /**
@@ -74,7 +82,15 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the timeout is shorter
    */
   public SlurmWorkers idleTimeout(Duration timeout) {
-    return with(it -> it.idleTimeout(timeout));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            place.address(),
+            place.folder(),
+            Objects.requireNonNull(timeout),
+            place.maxPending(),
+            place.cpuMemory(),
+            place.requeue()));
   }
 
   /**
@@ -85,7 +101,15 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the count is less
    */
   public SlurmWorkers maxPending(int count) {
-    return with(it -> it.maxPending(count));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            place.address(),
+            place.folder(),
+            place.idleTimeout(),
+            count,
+            place.cpuMemory(),
+            place.requeue()));
   }
 
   /**
@@ -97,7 +121,15 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if it is less than 1 MiB, or the options ask for memory
    */
   public SlurmWorkers cpuMemory(long bytes) {
-    return with(it -> it.cpuMemory(bytes));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            place.address(),
+            place.folder(),
+            place.idleTimeout(),
+            place.maxPending(),
+            bytes,
+            place.requeue()));
   }
 
   /**
@@ -108,31 +140,19 @@ public final class SlurmWorkers extends Workers {
    * @return a copy that requeues
    */
   public SlurmWorkers requeue() {
-    return with(it -> it.requeue(true));
-  }
-
-  private SlurmWorkers with(UnaryOperator<SlurmSettings.Builder> change) {
-    return new SlurmWorkers(Checked.argument(() -> change.apply(settings.toBuilder()).build()));
+    return new SlurmWorkers(
+        new Slurm(
+            place.options(),
+            place.address(),
+            place.folder(),
+            place.idleTimeout(),
+            place.maxPending(),
+            place.cpuMemory(),
+            /* requeue= */ true));
   }
 
   @Override
-  WorkerBackend backend(Request request) {
-    List<String> classPath =
-        request.jvm().classPath().stream().filter(entry -> new File(entry).exists()).toList();
-    List<String> program = new ArrayList<>();
-    program.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    program.addAll(request.jvm().javaOptions());
-    program.addAll(
-        List.of("-cp", String.join(File.pathSeparator, classPath), WorkerMain.class.getName()));
-    return new SlurmBackend(
-            new SlurmBackend.Request(
-                request.job(),
-                request.parallelism(),
-                request.fixedConcurrency(),
-                JobSpec.DEFAULT_BACKOFF_LIMIT,
-                program),
-            settings,
-            request.env())
-        .reportingTo(request.notices()::remark);
+  RemotePlace place() {
+    return place;
   }
 }

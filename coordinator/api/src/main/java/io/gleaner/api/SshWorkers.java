@@ -1,19 +1,10 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.bundle.ProgramBundle;
-import io.gleaner.coordinator.backend.ssh.SshBackend;
-import io.gleaner.coordinator.backend.ssh.SshHost;
-import io.gleaner.coordinator.backend.ssh.SshSettings;
-import io.gleaner.coordinator.backend.ssh.WorkerSoftware;
-import io.gleaner.coordinator.controller.job.JobSpec;
-import io.gleaner.failure.GleanerException;
-import java.nio.file.Path;
+import io.gleaner.coordinator.spi.RemotePlace;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a Job's workers on hosts that are reached with the user's own {@code ssh}. Nothing needs to
@@ -28,16 +19,13 @@ import java.util.function.IntUnaryOperator;
  * on all hosts together instead, and {@link JobBuilder#concurrency} the most in one worker JVM.
  */
 public final class SshWorkers extends Workers {
-  private final List<SshHost> hosts;
-  private final String setup;
-  private final String remoteDir;
-  private final Duration maxWait;
+  private final RemotePlace.Ssh place;
 
-  private SshWorkers(List<SshHost> hosts, String setup, String remoteDir, Duration maxWait) {
-    this.hosts = hosts;
-    this.setup = Objects.requireNonNull(setup);
-    this.remoteDir = Objects.requireNonNull(remoteDir);
-    this.maxWait = Objects.requireNonNull(maxWait);
+  private SshWorkers(
+      List<String> hosts, String setup, String remoteDir, @Nullable Duration maxWait) {
+    place =
+        new RemotePlace.Ssh(
+            hosts, Objects.requireNonNull(setup), Objects.requireNonNull(remoteDir), maxWait);
   }
 
   /**
@@ -49,11 +37,9 @@ public final class SshWorkers extends Workers {
    * @throws IllegalArgumentException if an entry is invalid or repeated, or if there is none
    */
   public static SshWorkers hosts(String... hosts) {
-    try {
-      return new SshWorkers(SshHost.parseAll(List.of(hosts)), "", "", SshSettings.DEFAULT_MAX_WAIT);
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    SshWorkers workers = new SshWorkers(List.of(hosts), "", "", null);
+    var _ = checked(workers.place, "SshWorkers");
+    return workers;
   }
 
   /**
@@ -64,7 +50,7 @@ public final class SshWorkers extends Workers {
    * @return a copy with this setting
    */
   public SshWorkers setup(String command) {
-    return new SshWorkers(hosts, command, remoteDir, maxWait);
+    return new SshWorkers(place.hosts(), command, place.remoteDir(), place.maxWait());
   }
 
   /**
@@ -75,7 +61,7 @@ public final class SshWorkers extends Workers {
    * @return a copy with this setting
    */
   public SshWorkers remoteDir(String folder) {
-    return new SshWorkers(hosts, setup, folder, maxWait);
+    return new SshWorkers(place.hosts(), place.setup(), folder, place.maxWait());
   }
 
   /**
@@ -89,31 +75,11 @@ public final class SshWorkers extends Workers {
     if (time.isNegative()) {
       throw new IllegalArgumentException("maxWait must not be negative.");
     }
-    return new SshWorkers(hosts, setup, remoteDir, time);
+    return new SshWorkers(place.hosts(), place.setup(), place.remoteDir(), time);
   }
 
   @Override
-  WorkerBackend backend(Request request) {
-    SshSettings settings =
-        new SshSettings(
-            hosts,
-            remoteDir,
-            setup,
-            maxWait,
-            request.parallelism(),
-            IntUnaryOperator.identity(),
-            request.fixedConcurrency(),
-            JobSpec.DEFAULT_BACKOFF_LIMIT);
-    WorkerJvm jvm = request.jvm();
-    List<String> launch = new ArrayList<>(jvm.javaOptions());
-    launch.add(ProgramBundle.WORKER_MAIN);
-    // The caller's classes, such as its logging, may need the Java that they are running on.
-    WorkerSoftware software =
-        new WorkerSoftware(
-            jvm.classPath().stream().map(Path::of).toList(),
-            launch,
-            Runtime.version().feature(),
-            jvm::program);
-    return new SshBackend(request.job(), settings, software, request.env());
+  RemotePlace place() {
+    return place;
   }
 }

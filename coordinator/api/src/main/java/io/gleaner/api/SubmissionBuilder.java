@@ -1,8 +1,12 @@
 package io.gleaner.api;
 
+import static io.gleaner.coordinator.spi.Checked.require;
+
 import io.gleaner.coordinator.input.ItemFormat;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.description.JobPolicy;
+import io.gleaner.coordinator.job.policy.JobParameters;
+import io.gleaner.coordinator.job.policy.JobPolicy;
+import io.gleaner.coordinator.spi.Checked;
+import io.gleaner.coordinator.spi.Items;
 import io.gleaner.coordinator.submitted.HandedOverItems;
 import io.gleaner.coordinator.submitted.Order;
 import io.gleaner.failure.Notices;
@@ -408,11 +412,5 @@ public final class SubmissionBuilder {
   private <T> SubmissionBuilder set(Setting<T> setting, T value) {
     settings = settings.with(setting, value);
     return this;
-  }
-
-  private static void require(boolean valid, String message) {
-    if (!valid) {
-      throw new IllegalArgumentException(message);
-    }
   }
 }

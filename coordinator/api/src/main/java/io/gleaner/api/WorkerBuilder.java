@@ -1,6 +1,7 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.inprocess.PatternWorker;
+import io.gleaner.coordinator.replica.PatternWorker;
+import io.gleaner.coordinator.spi.Checked;
 import io.gleaner.coordinator.submitted.JobPattern;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;

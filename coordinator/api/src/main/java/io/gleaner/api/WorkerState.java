@@ -1,7 +1,7 @@
 package io.gleaner.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.gleaner.coordinator.inprocess.PatternWorker;
+import io.gleaner.coordinator.replica.PatternWorker;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

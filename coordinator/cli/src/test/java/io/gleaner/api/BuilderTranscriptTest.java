@@ -3,8 +3,8 @@ package io.gleaner.api;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofSeconds;
 
-import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.compatibility.Transcript;
+import io.gleaner.coordinator.runner.RequestedJob;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -100,22 +99,17 @@ class BuilderTranscriptTest {
 
   private String describe(UnaryOperator<JobBuilder> change) {
     JobBuilder builder =
-        Gleaner.job("a").stateHome(home).items(List.of(1)).command("echo").on(new Describing());
-    try (Job job = change.apply(builder).start()) {
-      throw new AssertionError(job.name() + " was started");
+        Gleaner.job("a")
+            .stateHome(home)
+            .items(List.of(1))
+            .command("echo")
+            .on(SshWorkers.hosts("h"));
+    try {
+      JobBuilder changed = change.apply(builder);
+      return Transcript.of(RequestedJob.describe(changed.request(), changed.requireItems()))
+          .replace(RequestedJob.locationOf(Echo.class).toString(), "CLASSES");
     } catch (IllegalArgumentException e) {
       return "refused: " + e.getMessage();
-    } catch (CancellationException e) {
-      return String.valueOf(e.getMessage())
-          .replace(WorkerJvm.locationOf(Echo.class).toString(), "CLASSES");
-    }
-  }
-
-  /** Ends the start of a Job with an exception whose message describes the Job. */
-  private static final class Describing extends Workers {
-    @Override
-    WorkerBackend backend(Request request) {
-      throw new CancellationException(Transcript.of(request.job()));
     }
   }
 

@@ -51,13 +51,16 @@ class CliArchitectureTest {
   }
 
   @Test
-  void onlyTheLocalBackendKnowsTheWorker() {
+  void onlyThoseWhoHostOrStartAWorkerKnowIt() {
     JavaClasses others =
         CLASSES.that(
             DescribedPredicate.not(
                 JavaClass.Predicates.resideInAnyPackage(
                     "io.gleaner.coordinator.cli.backend.local",
-                    "io.gleaner.coordinator.inprocess")));
+                    "io.gleaner.coordinator.inprocess",
+                    "io.gleaner.coordinator.replica",
+                    "io.gleaner.coordinator.runner",
+                    "io.gleaner.coordinator.spi")));
     ArchitectureRules.independent("io.gleaner.coordinator..", "io.gleaner.worker..").check(others);
   }
 

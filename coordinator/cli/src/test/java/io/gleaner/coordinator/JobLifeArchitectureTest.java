@@ -17,8 +17,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.manage.JobList;
 import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.job.files.FolderLead;
+import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
@@ -42,12 +43,16 @@ class JobLifeArchitectureTest {
   /** The command line, the Java API and the manifest service, but not the homes of their Jobs. */
   private static final DescribedPredicate<JavaClass> CALLERS =
       resideInAnyPackage(
-              "io.gleaner.coordinator.cli..", "io.gleaner.api", "io.gleaner.coordinator.service..")
+              "io.gleaner.coordinator.cli..",
+              "io.gleaner.api",
+              "io.gleaner.coordinator.runner",
+              "io.gleaner.coordinator.service..")
           .and(not(assignableTo(JobHome.class)));
 
   @Test
   void noCallerOpensLeadsOrDeletesAJob() {
     forbid(CALLERS, use(JobSession.class, "open|openAs|attach|lead|delete"));
+    forbid(CALLERS, use(FolderLead.class, "take"));
     forbid(CALLERS, use(QueueAccess.class, "createFor"));
     // The list of Jobs adds the note to folders of releases that did not write one.
     forbid(CALLERS.and(not(type(JobList.class))), use(LastSeen.class, "write|remove"));

@@ -6,14 +6,13 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting.Resuming;
 import io.gleaner.settings.UsedCells;
-import io.gleaner.worker.transfer.SentVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ public final class CheckpointNames {
   private final String command;
   private final boolean numbered;
   private final String folder;
-  private final SentVersions sent;
+  private final InputVersions sent;
 
   /**
    * Creates the names for a command.
@@ -44,7 +43,7 @@ public final class CheckpointNames {
    * @param folder identifies the working folder, in the same way on all workers of a run
    */
   public CheckpointNames(
-      HandlerSettings settings, List<Bytes> command, String folder, SentVersions sent) {
+      HandlerSettings settings, List<Bytes> command, String folder, InputVersions sent) {
     this.settings = settings;
     this.cells = new UsedCells(settings, command);
     this.files = new ItemFiles(settings);

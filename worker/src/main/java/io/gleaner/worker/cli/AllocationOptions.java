@@ -2,7 +2,7 @@ package io.gleaner.worker.cli;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
-import io.gleaner.settings.Converters;
+import io.gleaner.options.Converters;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.AllocationLimits;

@@ -8,7 +8,7 @@ import io.gleaner.ledger.WorkerReport;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.notation.JobName;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
 import java.util.Optional;

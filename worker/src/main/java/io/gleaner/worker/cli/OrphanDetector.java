@@ -1,11 +1,11 @@
 package io.gleaner.worker.cli;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

@@ -6,10 +6,10 @@ import io.gleaner.item.Bytes;
 import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.UserShell;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.worker.choice.ProcessChoice;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.ProgramSearch;
-import io.gleaner.worker.setup.HandlerChoice;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -28,7 +28,7 @@ final class ScriptCheck {
   private ScriptCheck() {}
 
   /** Returns a choice that checks the script last, when any files sent for it have arrived. */
-  static HandlerChoice after(HandlerChoice choice, HandlerSettings settings, List<Bytes> command) {
+  static ProcessChoice after(ProcessChoice choice, HandlerSettings settings, List<Bytes> command) {
     return (worker, guard, err, streams, outputs) -> {
       Handler handler = choice.open(worker, guard, err, streams, outputs);
       try {

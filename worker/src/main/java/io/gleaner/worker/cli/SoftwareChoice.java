@@ -6,18 +6,17 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.software.Activation;
 import io.gleaner.software.Software;
+import io.gleaner.worker.choice.ProcessChoice;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.HandlerGuard;
-import io.gleaner.worker.setup.HandlerChoice;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The handler of a worker with {@code --software}. The command may be part of the software, so the
@@ -26,15 +25,11 @@ import java.util.function.Supplier;
  * @param next selects the handler for a command
  */
 record SoftwareChoice(
-    HandlerSettings settings, List<Bytes> command, Function<List<Bytes>, HandlerChoice> next)
-    implements HandlerChoice {
+    HandlerSettings settings, List<Bytes> command, Function<List<Bytes>, ProcessChoice> next)
+    implements ProcessChoice {
   @Override
   public Handler open(
-      String worker,
-      Supplier<HandlerGuard> guard,
-      PrintStream err,
-      AttemptStreams streams,
-      Outputs outputs) {
+      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
     Map<String, String> env = new HashMap<>(Environment.ofThisProcess().toMap());
     Preparation preparation =
         new Preparation(env, sentence -> err.println("gleaner worker: " + sentence));

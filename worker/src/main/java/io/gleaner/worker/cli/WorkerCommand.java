@@ -2,10 +2,9 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.command.ArrayIndexUse;
 import io.gleaner.command.CommandReading;
-import io.gleaner.config.EmbeddedRun;
+import io.gleaner.command.WorkFingerprint;
 import io.gleaner.config.JobValues;
 import io.gleaner.config.PodEnvironment;
-import io.gleaner.config.StateFolder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
@@ -20,29 +19,31 @@ import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.notation.JobName;
 import io.gleaner.notation.Quantities;
+import io.gleaner.options.Converters;
+import io.gleaner.options.HandlerOptions;
+import io.gleaner.options.MetricsOptions;
+import io.gleaner.options.ParallelTimeout;
+import io.gleaner.options.ServerOptions;
+import io.gleaner.options.SettingOptions;
 import io.gleaner.process.LogLevels;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.report.WorkerLine;
-import io.gleaner.settings.Converters;
-import io.gleaner.settings.HandlerOptions;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.MetricsOptions;
 import io.gleaner.settings.Naming;
-import io.gleaner.settings.ParallelTimeout;
-import io.gleaner.settings.ServerOptions;
-import io.gleaner.settings.SettingOptions;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.software.Software;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
+import io.gleaner.worker.choice.FetchingChoice;
+import io.gleaner.worker.choice.ProcessChoice;
 import io.gleaner.worker.handler.Handler;
-import io.gleaner.worker.handler.java.HandlerClassPath;
+import io.gleaner.worker.handler.classpath.HandlerClassPath;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.NativeLibraryFolder;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.setup.ColumnUse;
-import io.gleaner.worker.setup.FetchingChoice;
-import io.gleaner.worker.setup.HandlerChoice;
 import io.gleaner.worker.setup.PreparationWatch;
 import io.gleaner.worker.setup.Staying;
 import io.gleaner.worker.setup.WorkReporter;
@@ -178,7 +179,7 @@ final class WorkerCommand implements Callable<Integer> {
     check(needsColumns ? typed.with(JobSettings.COLUMNS, true) : typed, command);
     checkOwnOptions();
     if (launch.launched) {
-      WorkerRun.leaveOutagesToRun();
+      LogLevels.leaveOutagesToRun();
     }
     if (stay || typed.has(JobSettings.CLASSPATH)) {
       termination.listen(stay);
@@ -230,7 +231,7 @@ final class WorkerCommand implements Callable<Integer> {
       HandlerClassPath.check(
           handling.classpathEntries().stream().map(Path::of).toList(), handling.handler());
     } else if (!handling.hasSoftware()) {
-      var _ = HandlerChoice.of(handling.with(JobSettings.COLUMNS, true), command);
+      var _ = ProcessChoice.of(handling.with(JobSettings.COLUMNS, true), command);
     }
   }
 
@@ -240,7 +241,7 @@ final class WorkerCommand implements Callable<Integer> {
     String worker = launch.idOrRandom();
     HandlerSettings handling = fittedSettings(worker);
     ColumnUse columnUse = new ColumnUse(handling, command, Notices.to(this::say));
-    HandlerChoice choice =
+    ProcessChoice choice =
         choose(needsColumns ? columnUse.withColumns() : handling, command, name, worker);
 
     WorkerIdentity who = new WorkerIdentity(name, launch.uid, worker, endpoints(name));
@@ -382,7 +383,7 @@ final class WorkerCommand implements Callable<Integer> {
                         run,
                         ledger.streams(),
                         values,
-                        /* isObject= */ false,
+                        () -> fingerprint(run, values)::compute,
                         Notices.to(this::say));
                 running.tell(reporter);
                 ledger.subscribe(reporter);
@@ -417,12 +418,17 @@ final class WorkerCommand implements Callable<Integer> {
     return stay ? Staying.endlessWait(notices) : new ServerWait(servers.awaitServers(), notices);
   }
 
+  private static WorkFingerprint fingerprint(WorkerRun run, JobValues values) {
+    CommandReading reading = CommandReading.of(run.handling(), run.command(), values.env());
+    return new WorkFingerprint(run.handling(), run.command(), reading, values.image());
+  }
+
   private RedisLedger connect(JobName name, String clientName) {
     return serverWait()
         .connect(() -> RedisLedgers.connect(endpoints(name).ledgerUri(), name.value(), clientName));
   }
 
-  private HandlerChoice choose(
+  private ProcessChoice choose(
       HandlerSettings handling, List<Bytes> command, JobName name, String worker) {
     Supplier<RedisLedger> files = () -> connect(name, "gleaner-files-" + worker);
     return handling.hasSoftware()
@@ -430,12 +436,12 @@ final class WorkerCommand implements Callable<Integer> {
         : choose(handling, command, files);
   }
 
-  private HandlerChoice choose(
+  private ProcessChoice choose(
       HandlerSettings handling, List<Bytes> command, Supplier<RedisLedger> files) {
     // A worker that writes to the coordinator's disk sees all its files.
-    HandlerChoice choice =
+    ProcessChoice choice =
         handling.send().isEmpty() || launch.attempts != null
-            ? HandlerChoice.of(handling, command)
+            ? ProcessChoice.of(handling, command)
             : new FetchingChoice(handling, command, files);
     return launch.checkScript ? ScriptCheck.after(choice, handling, command) : choice;
   }
@@ -503,7 +509,8 @@ final class WorkerCommand implements Callable<Integer> {
     ExitCode unanswered = launch.uid.isEmpty() ? ExitCode.ERROR : ExitCode.STOPPED;
     detector.ifPresent(it -> signals.watch(it, ledger, unanswered));
     ExitCode code = ExitCode.ERROR;
-    try (MetricsServer metricsServer = metrics.serve(running::metrics)) {
+    try (MetricsServer metricsServer =
+        metrics.serve(() -> new WorkerMetrics(running.info(), running.failedItems()).text())) {
       share.check(ledger);
       WorkerEffect.Exit end = running.run();
       code = share.exitCode(end.code(), running.itemsDone(), ledger);

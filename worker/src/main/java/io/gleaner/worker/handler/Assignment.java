@@ -4,8 +4,11 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.ItemNeeds.Limits;
+import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.resources.Allocator;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -134,5 +137,12 @@ public record Assignment(
   Assignment withLimits(Limits own) {
     return new Assignment(
         job, index, attempt, token, slot, item, List::of, outOfMemory, checkpoint, own, names);
+  }
+
+  /**
+   * Waits until the item's resources are free, and takes them. Returns null if it is stopped first.
+   */
+  public @Nullable Allocation allocateFrom(Allocator machine, BooleanSupplier stopped) {
+    return machine.allocate(job, limits == null ? null : limits.size(), outOfMemory, stopped);
   }
 }

@@ -4,14 +4,15 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Settings;
-import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.SubmittedJob;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.java.JavaHandler;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
-import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.setup.HandlerChoice;
+import io.gleaner.worker.setup.HandlerSetup;
+import io.gleaner.worker.setup.WorkerRun;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A handler object of the program in whose JVM the workers run. This class is thread-safe. */
@@ -117,10 +117,6 @@ public final class HostedHandler {
 
   /** Opens the handler without a guard process, which could not kill a thread. */
   record Choice(HostedHandler hosted, HandlerSettings settings) implements HandlerChoice {
-    @Override
-    public boolean needsGuard() {
-      return false;
-    }
 
     @Override
     public boolean isHosted() {
@@ -128,23 +124,22 @@ public final class HostedHandler {
     }
 
     @Override
-    public Handler open(
-        String worker,
-        Supplier<HandlerGuard> guard,
-        PrintStream err,
-        AttemptStreams streams,
-        Outputs outputs) {
+    public HandlerSetup begin(WorkerRun run) {
+      return (err, streams, outputs) -> open(run.who().id(), err, outputs);
+    }
+
+    private Handler open(String worker, PrintStream err, Outputs outputs) {
       JavaHandler java =
           JavaHandler.hosting(
                   hosted.handler,
                   hosted.loader,
-                  HandlerChoice.exec(settings, worker, outputs),
+                  ExecSettings.of(settings, worker, outputs),
                   err::println)
               .waitingOn(hosted.waitOn)
               .adaptedBy(hosted.forSubmitted);
       hosted.opened.removeIf(JavaHandler::isClosed);
       hosted.opened.add(java);
-      return HandlerChoice.equip(java, settings, err);
+      return java.equipped(settings, err);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.settings.HandlerDigest;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.setup.Staying;
 import io.gleaner.worker.setup.WorkReporter;
@@ -128,7 +129,7 @@ public final class HostedWorker implements ServingWorker {
             run,
             ledger.streams(),
             new JobValues(Map.of()),
-            /* isObject= */ true,
+            () -> new HandlerDigest(run.handling(), "")::compute,
             hosting.notices());
     worker.tell(log);
     worker.tell(reporter);

@@ -4,7 +4,7 @@ import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.runtime.JobListener;

@@ -1,13 +1,12 @@
 package io.gleaner.worker.resources;
 
 import io.gleaner.item.Size;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.SchedulerJob;
 import io.gleaner.settings.ItemSetup;
-import io.gleaner.worker.handler.Assignment;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * that an item without GPUs does not wait for those of others. The Job's other worker processes on
  * this machine draw on the same resources. This class is thread-safe.
  */
-public final class Allocator implements AutoCloseable {
+public final class Allocator {
   /** How often a waiting item checks what other processes have released, and whether to stop. */
   private static final long POLL_MILLIS = 25;
 
@@ -31,7 +30,7 @@ public final class Allocator implements AutoCloseable {
   private final List<String> demandedGpuVariables;
   private final String machine;
   private final Size commonSize;
-  private final MemoryMonitor monitor;
+
   private final Queue<Request> waiting = new ArrayDeque<>();
   private @Nullable Turnstile turnstile;
   private int allocations;
@@ -50,7 +49,6 @@ public final class Allocator implements AutoCloseable {
     this.demandedGpuVariables = setup.demandedGpuVariables();
     // A scheduler gives each job on a node its own resources, and may call every first GPU 0.
     this.machine = capacity == null ? "" : ThisHost.name() + " " + SchedulerJob.id(env);
-    this.monitor = new MemoryMonitor(groups);
   }
 
   /**
@@ -59,10 +57,13 @@ public final class Allocator implements AutoCloseable {
    *
    * <p>Each time that the item has run out of memory doubles its memory. If no amount is stated,
    * such an item runs with no other beside it in this worker.
+   *
+   * @param own the item's own size, or null if it has the size of all items
+   * @param outOfMemory how often the item has run out of memory
    */
   public synchronized @Nullable Allocation allocate(
-      Assignment assignment, BooleanSupplier stopped) {
-    Request request = new Request(assignment.job(), sizeOf(assignment), assignment.outOfMemory());
+      String job, @Nullable Size own, int outOfMemory, BooleanSupplier stopped) {
+    Request request = new Request(job, own == null ? commonSize : own, outOfMemory);
     waiting.add(request);
     boolean granted = false;
     try {
@@ -75,7 +76,7 @@ public final class Allocator implements AutoCloseable {
       granted = true;
       allocations++;
       takenAlone = request.alone;
-      return new Allocation(monitor, request.size, request.variables(), () -> release(request));
+      return new Allocation(request.size, request.variables(), () -> release(request));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;
@@ -89,11 +90,6 @@ public final class Allocator implements AutoCloseable {
       waiting.remove(request);
       notifyAll();
     }
-  }
-
-  /** Returns what an item gets unless it has run out of memory. */
-  private Size sizeOf(Assignment assignment) {
-    return assignment.limits() == null ? commonSize : assignment.limits().size();
   }
 
   private synchronized void release(Request request) {
@@ -112,12 +108,6 @@ public final class Allocator implements AutoCloseable {
   public synchronized boolean isMemoryWanted() {
     Request first = waiting.peek();
     return first != null && first.grown;
-  }
-
-  /** Stops watching memory. */
-  @Override
-  public void close() {
-    monitor.close();
   }
 
   /** One item's request. Guarded by the lock of the allocator. */

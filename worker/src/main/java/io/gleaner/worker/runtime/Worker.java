@@ -270,13 +270,16 @@ public final class Worker {
     return machine.describe(state).done();
   }
 
+  /** Describes the worker as it is now. May be called from any thread. */
+  public WorkerInfo info() {
+    return machine.describe(state);
+  }
+
   /**
-   * Returns the worker's current metrics in the Prometheus text format. May be called from any
-   * thread.
+   * Returns the number of items that have failed permanently here. May be called from any thread.
    */
-  public String metrics() {
-    WorkerState now = state;
-    return new WorkerMetrics(machine.describe(now), now.dead()).text();
+  public long failedItems() {
+    return state.dead();
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.gleaner.worker.scratch;
 
-import io.gleaner.agent.HostAgent;
-import io.gleaner.agent.HostCapacity;
+import io.gleaner.config.ScratchLayout;
 import io.gleaner.platform.KernelFiles;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -28,13 +27,13 @@ public record ScratchFolders(
   /** Returns the scratch folders of this process, of which there are usually none. */
   public static ScratchFolders ofThisProcess() {
     Path working = Path.of("").toAbsolutePath();
-    String keep = System.getProperty(HostAgent.LEFT_FILES_PROPERTY);
+    String keep = System.getProperty(ScratchLayout.LEFT_FILES_PROPERTY);
     if (keep != null) {
       // A command may write to ../results. The numbered folders there are those of the host's
       // workers.
       Path parent = working.resolveSibling("");
       Set<Path> ofWorkers =
-          IntStream.rangeClosed(1, HostCapacity.MAX_SLOTS)
+          IntStream.rangeClosed(1, ScratchLayout.MAX_WORKERS)
               .mapToObj(number -> parent.resolve(Integer.toString(number)))
               .collect(Collectors.toSet());
       return new ScratchFolders(working, List.of(working, parent), ofWorkers, Path.of(keep));

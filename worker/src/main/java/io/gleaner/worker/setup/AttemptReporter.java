@@ -19,7 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tells the user about unusual ends of attempts, and sends a report again after an outage. */
-final class AttemptReporter implements Ledger.Hints, JobListener {
+public final class AttemptReporter implements Ledger.Hints, JobListener {
   private final String worker;
   private final ItemNames names;
   private final ByteStreams streams;
@@ -55,7 +55,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
   }
 
   /** Notes that another program has sent SIGTERM to the commands, which changes the advice. */
-  void commandsSignalled() {
+  public void commandsSignalled() {
     commandsSignalled = true;
   }
 
@@ -98,7 +98,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
     err.println(isHosted ? sentence : "gleaner worker: " + sentence);
   }
 
-  void report(WorkerReport.Kind kind, String sentence) {
+  public void report(WorkerReport.Kind kind, String sentence) {
     var _ = send(new WorkerReport(kind, worker, sentence));
   }
 

@@ -6,35 +6,32 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.SendSettings;
 import io.gleaner.worker.checkpoint.CheckpointNames;
 import io.gleaner.worker.checkpoint.CheckpointStore;
+import io.gleaner.worker.checkpoint.InputVersions;
 import io.gleaner.worker.handler.Checkpoints;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.CheckpointSweeper;
 import io.gleaner.worker.runtime.JobListener;
-import io.gleaner.worker.transfer.SentVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up a worker's checkpoints as soon as it knows the Job's uid, which names their folder. */
 final class CheckpointSetup implements JobListener {
   private final WorkerRun run;
   private final Handler handler;
-  private final Supplier<ByteStreams> streams;
+  private final InputVersions sent;
   private final Notices notices;
   private @Nullable CheckpointSweeper sweeper;
 
-  CheckpointSetup(WorkerRun run, Handler handler, Supplier<ByteStreams> streams, Notices notices) {
+  CheckpointSetup(WorkerRun run, Handler handler, InputVersions sent, Notices notices) {
     this.run = run;
     this.handler = handler;
-    this.streams = streams;
+    this.sent = sent;
     this.notices = notices;
   }
 
@@ -61,11 +58,9 @@ final class CheckpointSetup implements JobListener {
             e);
       }
     }
-    SendSettings sent =
-        run.handler() instanceof FetchingChoice ? run.handling().send() : SendSettings.NONE;
+
     CheckpointNames names =
-        new CheckpointNames(
-            run.handling(), run.command(), workingFolder(parent), new SentVersions(sent, streams));
+        new CheckpointNames(run.handling(), run.command(), workingFolder(parent), sent);
     CheckpointStore store = new CheckpointStore(folder, uid, names);
     sweeper = CheckpointSweeper.start(store, uid, () -> run.who().connect("checkpoints"));
     handler.keep(new Checkpoints(store, sweeper::watch, notices));

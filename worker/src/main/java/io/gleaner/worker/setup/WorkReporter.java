@@ -1,20 +1,19 @@
 package io.gleaner.worker.setup;
 
-import io.gleaner.command.CommandReading;
-import io.gleaner.command.WorkFingerprint;
 import io.gleaner.config.JobValues;
+import io.gleaner.disk.TextDigest;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Provenance;
-import io.gleaner.prepare.Preparation;
 import io.gleaner.worker.runtime.JobListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,23 +32,26 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
   private final ByteStreams streams;
   private final JobValues values;
   private final Notices notices;
-  private final boolean isObject;
+  private final CodeReader code;
   private final AtomicBoolean silenced;
   private volatile @Nullable Membership membership;
   private volatile boolean hasSucceeded;
   private volatile CompletableFuture<?> lastReport = CompletableFuture.completedFuture(null);
   private long nextReportNanos = System.nanoTime();
 
-  private record Membership(LedgerSpec spec, WorkFingerprint fingerprint, Provenance.Work work) {}
+  private record Membership(LedgerSpec spec, Supplier<String> fingerprint, Provenance.Work work) {}
 
-  /**
-   * Creates a reporter for a worker that has not joined its Job yet.
-   *
-   * @param isObject whether the handler is an object in another program
-   */
+  /** Finds the code that a worker runs, when it joins a Job. */
+  @FunctionalInterface
+  public interface CodeReader {
+    /** Returns what computes the digest of that code, as its files are at each call. */
+    Supplier<String> read();
+  }
+
+  /** Creates a reporter for a worker that has not joined its Job yet. */
   public WorkReporter(
-      WorkerRun run, ByteStreams streams, JobValues values, boolean isObject, Notices notices) {
-    this.isObject = isObject;
+      WorkerRun run, ByteStreams streams, JobValues values, CodeReader code, Notices notices) {
+    this.code = code;
     this.run = run;
     this.streams = streams;
     this.values = values;
@@ -64,9 +66,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
         spec.isRenumbered() && run.handling().usesNumber(run.command()),
         "Job %s was updated, so {#} would begin at 1 again for its new items. Use the item itself, or a column with an id."
             .formatted(run.who().job()));
-    CommandReading reading = CommandReading.of(run.handling(), run.command(), values.env());
-    WorkFingerprint fingerprint =
-        new WorkFingerprint(run.handling(), run.command(), reading, values.image());
+    Supplier<String> fingerprint = code.read();
     Provenance.Work work = workNow(fingerprint);
     membership = new Membership(spec, fingerprint, work);
     report(spec, work);
@@ -104,14 +104,14 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
             .join();
   }
 
-  private Provenance.Work workNow(WorkFingerprint fingerprint) {
+  private Provenance.Work workNow(Supplier<String> fingerprint) {
     return new Provenance.Work(
-        fingerprint.compute(),
+        fingerprint.get(),
         run.place().host(),
         run.who().id(),
-        values.folder().map(Preparation::digest).orElse(""),
+        values.folder().map(TextDigest::of).orElse(""),
         values.variablesDigest(),
-        isObject);
+        run.handler().isHosted());
   }
 
   private void repeat() {

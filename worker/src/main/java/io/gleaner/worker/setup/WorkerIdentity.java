@@ -5,7 +5,7 @@ import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.redis.RedisQueue;
 import java.util.UUID;

@@ -18,15 +18,13 @@ import io.gleaner.itemlog.LogSink;
 import io.gleaner.itemlog.LogWriter;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.notation.JobName;
+import io.gleaner.platform.ExpectedVariables;
 import io.gleaner.platform.OperatingSystem;
-import io.gleaner.process.ExpectedVariables;
-import io.gleaner.process.LogLevels;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
@@ -38,15 +36,12 @@ import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.worker.checkpoint.InputVersions;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Stopwatch;
-import io.gleaner.worker.handler.exec.WrittenFiles;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
-import io.gleaner.worker.handler.posix.HandlerGuard;
-import io.gleaner.worker.handler.posix.SignalWitness;
-import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.JobListener;
 import io.gleaner.worker.runtime.Worker;
@@ -59,13 +54,11 @@ import io.gleaner.worker.state.WorkerSize;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may
@@ -118,11 +111,6 @@ public record WorkerRun(
         WorkerSettings.DEFAULT_BATCH_MILLIS);
   }
 
-  /** Keeps the workers of a run from logging the outages that the run reports once for all. */
-  public static void leaveOutagesToRun() {
-    LogLevels.set(Ledger.class.getName(), "ERROR");
-  }
-
   /**
    * Connects to the servers, passes the worker to {@code work}, and closes everything afterwards.
    * Throws if the worker cannot start or cannot continue.
@@ -157,8 +145,8 @@ public record WorkerRun(
     try (LocalWorkers.Presence presence =
             place.local() == null ? null : place.local().enter(who.id());
         OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
-        HandlerGuard guard = handler.needsGuard() ? HandlerGuard.start(who.id()) : null;
-        Handler opened = open(() -> openHandler(guard, err, streams, outputs), preparation);
+        HandlerSetup setup = handler.begin(this);
+        Handler opened = open(() -> setup.open(err, streams, outputs), preparation);
         RedisLedger ledger =
             wait.connect(
                 () -> who.connect("worker"), place.launched() ? OVERLOAD_WAIT : Duration.ZERO);
@@ -171,16 +159,16 @@ public record WorkerRun(
               settings(slots),
               place.firstSlot(),
               ledger,
-              spec -> begin(spec, ledger, guard, opened),
+              spec -> begin(spec, ledger, setup, opened),
               opened,
-              guard == null ? time -> {} : guard::deadlineIn);
+              setup::deadlineIn);
       worker.replenish(memory);
       worker.tell(new ResultDiscarding(handling, outputs));
       applyLimits(worker, opened, err);
       AttemptReporter reporter =
           new AttemptReporter(who.id(), itemNames(), ledger.streams(), err, handler.isHosted());
-      addListeners(worker, opened, ledger, reporter, err);
-      try (SignalWitness witness = watchSignals(worker, opened, reporter)) {
+      addListeners(worker, setup, opened, ledger, reporter, err);
+      try (HandlerSetup.Watch watch = setup.watch(worker, opened, reporter)) {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
         throw leavesHostOut ? e : localIfProven(e, opened, ledger);
@@ -188,31 +176,6 @@ public record WorkerRun(
     } catch (PreparationWatch.Abandoned e) {
       return e.code;
     }
-  }
-
-  private Handler openHandler(
-      @Nullable HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
-    return handler.open(who.id(), () -> Objects.requireNonNull(guard), err, streams, outputs);
-  }
-
-  /**
-   * Stops the worker, and discards the successes that follow, if another program signals its
-   * commands. Returns null for a Java handler, which no signal reaches.
-   */
-  private @Nullable SignalWitness watchSignals(
-      Worker worker, Handler opened, AttemptReporter reporter) {
-    if (handling.classpath() != null) {
-      return null;
-    }
-    SignalWitness witness =
-        SignalWitness.start(
-            System.getenv().containsKey("SLURM_JOB_ID"),
-            () -> {
-              reporter.commandsSignalled();
-              worker.stopAfterSignal(handling.drain().toMillis());
-            });
-    opened.heed(witness);
-    return witness;
   }
 
   private Outputs outputs(AttemptStreams streams, ResultMemory memory, PrintStream err) {
@@ -249,6 +212,7 @@ public record WorkerRun(
 
   private void addListeners(
       Worker worker,
+      HandlerSetup setup,
       Handler opened,
       RedisLedger ledger,
       AttemptReporter reporter,
@@ -269,8 +233,7 @@ public record WorkerRun(
         });
     opened.whenDoneAfterWarning(reporter::doneAfterWarning);
     opened.whenSuccessDiscarded(reporter::successDiscarded);
-    opened.inspectWith(
-        new SuccessCheck(new WrittenFiles(handling, command), itemNames(), reporter::report));
+
     ScratchFolders scratch =
         place.local() != null ? ScratchFolders.NONE : ScratchFolders.ofThisProcess();
     if (LeftFiles.arePossible(handling, scratch)) {
@@ -282,7 +245,8 @@ public record WorkerRun(
     }
     worker.tell(new CellCheckSetup(this, opened));
     if (handling.get(JobSettings.CHECKPOINTS)) {
-      worker.tell(new CheckpointSetup(this, opened, ledger::streams, Notices.to(err::println)));
+      InputVersions sent = setup.sentVersions(ledger::streams);
+      worker.tell(new CheckpointSetup(this, opened, sent, Notices.to(err::println)));
     }
   }
 
@@ -324,7 +288,7 @@ public record WorkerRun(
     // expects.
     Consumer<String> warning =
         handling.resources().varies(Resource.CPUS) ? fewer -> {} : err::println;
-    return handling.classpath() == null ? SystemLimits.fit(slots, warning) : slots;
+    return handler.slotsWithinLimits(handling, slots, warning);
   }
 
   /** Returns the message to show the user for the error that ended a worker. */
@@ -370,7 +334,8 @@ public record WorkerRun(
     return (int) Math.min(items, Integer.MAX_VALUE);
   }
 
-  private ItemNames itemNames() {
+  /** Returns how messages name the items of this worker. */
+  public ItemNames itemNames() {
     return new ItemNames(handling.values().get(JobSettings.KEY_COLUMNS));
   }
 
@@ -396,13 +361,12 @@ public record WorkerRun(
 
   /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */
   private ItemConsumer begin(
-      LedgerSpec spec, RedisLedger ledger, @Nullable HandlerGuard guard, Handler opened) {
+      LedgerSpec spec, RedisLedger ledger, HandlerSetup setup, Handler opened) {
     // The guard has one deadline for all commands, and must not kill those whose leases last
     // longer.
-    if (guard != null
-        && (!leaseTerms().in(spec).equals(LeaseTerms.FIXED)
-            || spec.leaseMillis() > spec.shortLeaseMillis())) {
-      guard.pauseAtDeadlines();
+    if (!leaseTerms().in(spec).equals(LeaseTerms.FIXED)
+        || spec.leaseMillis() > spec.shortLeaseMillis()) {
+      setup.pauseAtDeadlines();
     }
     return spec.isSubmitted()
         ? new SubmittedQueue(ledger, opened::serve, suffix -> consumer(spec, suffix))

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Asks the coordinator for a file or a folder, and passes on the records of its answer. If the
  * answer is interrupted, because Redis or the coordinator has restarted, it begins again.
  */
-final class Download {
+public final class Download {
   private static final long MAX_PAUSE_MILLIS = 100;
 
   /** The coordinator cannot send the path. The message says why. */
-  static final class RefusedException extends IOException {
+  public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    RefusedException(String reason) {
+    public RefusedException(String reason) {
       super(reason);
     }
   }

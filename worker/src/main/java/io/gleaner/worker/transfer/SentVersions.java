@@ -8,19 +8,22 @@ import io.gleaner.settings.SendSettings;
 import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.TransferWindow;
+import io.gleaner.worker.checkpoint.InputVersions;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Asks the coordinator for the versions of {@code --send-input} files before they are copied. */
-public record SentVersions(SendSettings settings, Supplier<ByteStreams> streams) {
+public record SentVersions(SendSettings settings, Supplier<ByteStreams> streams)
+    implements InputVersions {
   /**
    * Returns the version that the coordinator sees of an item's file. It is empty if the file is
    * never copied to this worker, or if the coordinator cannot read it.
    *
    * @throws java.io.InterruptedIOException if the attempt was stopped meanwhile
    */
+  @Override
   public Optional<Long> of(WorkItem item, Bytes name, BooleanSupplier stopped) throws IOException {
     int position = position(settings, item, name);
     if (position < 0 || item.body().size() > FileRequest.MAX_ITEM_BYTES) {

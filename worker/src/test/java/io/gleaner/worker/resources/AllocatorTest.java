@@ -162,7 +162,7 @@ class AllocatorTest {
               Math.max(0, random.nextLong(-9, 3)) * 1000);
       Size sum = running.stream().map(Allocation::size).reduce(size, Size::plus);
 
-      Allocation taken = worker.allocate(item(0, size), () -> true);
+      Allocation taken = item(0, size).allocateFrom(worker, () -> true);
 
       assertThat(taken != null).as("%s fits", sum).isEqualTo(sum.fitsIn(MACHINE));
       if (taken != null) {
@@ -196,7 +196,7 @@ class AllocatorTest {
   }
 
   private Allocation takeGpus(Allocator worker, long milliGpus) {
-    return requireNonNull(worker.allocate(item(0, new Size(1000, MIB, milliGpus)), () -> true));
+    return requireNonNull(item(0, new Size(1000, MIB, milliGpus)).allocateFrom(worker, () -> true));
   }
 
   private Assignment item(int outOfMemory, @Nullable Size size) {
@@ -217,8 +217,8 @@ class AllocatorTest {
     CompletableFuture<Allocation> allocation =
         CompletableFuture.supplyAsync(() ->
             requireNonNull(
-                worker.allocate(
-                    item,
+                item.allocateFrom(
+                    worker,
                     () -> {
                       waiting.countDown();
                       return false;
@@ -228,7 +228,7 @@ class AllocatorTest {
   }
 
   private @Nullable Allocation tryToTake(Allocator worker, int outOfMemory) {
-    return worker.allocate(item(outOfMemory, null), () -> true);
+    return item(outOfMemory, null).allocateFrom(worker, () -> true);
   }
 
   private Allocation take(Allocator worker, int outOfMemory) {

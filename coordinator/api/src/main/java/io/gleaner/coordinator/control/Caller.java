@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.Notices;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

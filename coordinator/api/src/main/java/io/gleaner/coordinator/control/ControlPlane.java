@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.client.ObjectEditor;
 import io.gleaner.coordinator.service.client.ObjectNames;
@@ -15,6 +14,7 @@ import io.gleaner.coordinator.service.objects.WorkerStore;
 import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.KeyColumn;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.description.JobPolicy;
+import io.gleaner.coordinator.job.policy.JobParameters;
+import io.gleaner.coordinator.job.policy.JobPolicy;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.List;

@@ -1,17 +1,16 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
+import io.gleaner.coordinator.job.session.ItemStates;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReply;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,31 +42,11 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
    * error, and cancels nothing, if the Job has no item with one of them.
    */
   public static ItemCancellation of(JobSession session, Collection<Long> indexes) {
-    // Unknown items have the highest indexes, so the first request finds them.
-    List<Long> descending =
-        indexes.stream().distinct().sorted((a, b) -> Long.compare(b, a)).toList();
-    Map<ItemState, BitSet> items = new EnumMap<>(ItemState.class);
-    boolean tooLate = false;
-    for (int from = 0; from < descending.size(); from += JobSession.MAX_CANCELLED_PER_REQUEST) {
-      List<Long> some =
-          descending.subList(
-              from, Math.min(descending.size(), from + JobSession.MAX_CANCELLED_PER_REQUEST));
-      LedgerReply.Cancelling reply = session.cancel(some);
-      for (int i = 0; i < some.size(); i++) {
-        ItemState state = reply.items().get(i);
-        if (state == ItemState.UNKNOWN) {
-          throw unknown(session, session.positions().positionOf(some.get(i)));
-        }
-        items.computeIfAbsent(state, _ -> new BitSet()).set(Math.toIntExact(some.get(i)));
-        tooLate |=
-            reply.view().phase().terminal()
-                && (state == ItemState.RUNNING || state == ItemState.WAITING);
-      }
-    }
+    ItemStates found = ItemStates.cancel(session, indexes, position -> unknown(session, position));
     Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
     return messages.isPresent()
-        ? giveUp(messages.get(), items)
-        : new ItemCancellation(items, tooLate, new BitSet());
+        ? giveUp(messages.get(), found.items())
+        : new ItemCancellation(found.items(), found.tooLate(), new BitSet());
   }
 
   /** A message is given up in whatever state it is, and also if its Job has ended. */
@@ -103,9 +82,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
         && (isLeftOut || (job.ended() && job.total() < 0) || session.laterRound().isPresent())) {
       fact = "Job %s has no item %s yet. " + NOT_YET_AN_ITEM;
     } else {
-      fact =
-          "Job %s has no item %s: "
-              + (job.total() < 0 ? "only %s have been read so far." : "it has %s.");
+      return ItemStates.noSuchItem(session, position);
     }
     return GleanerException.configuration(
         fact.formatted(job.job(), position + 1, positions.positionOf(job.filled()))

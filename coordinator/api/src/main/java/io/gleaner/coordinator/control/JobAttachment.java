@@ -1,13 +1,14 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.leftovers.RemoteLeftovers;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
@@ -253,7 +254,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   private Leftovers leftovers() {
     return servers.hasRun(session.summary())
         ? new Leftovers(List.of())
-        : Leftovers.in(servers.folder(), servers.caller().env());
+        : new Leftovers(RemoteLeftovers.in(servers.folder(), servers.caller().env()));
   }
 
   /** Closes the session, but not the servers. */

@@ -1,8 +1,5 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -11,7 +8,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.embedded.CopiedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
-import io.gleaner.coordinator.job.session.UnknownResults;
+import io.gleaner.coordinator.job.files.UnknownResults;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.owner.Ownership;
@@ -25,6 +22,9 @@ import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.reconnect.ServerWait;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,12 +2,14 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.leftovers.RemoteLeftovers;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.ledger.Installation;
@@ -16,6 +18,9 @@ import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -39,10 +44,20 @@ public record NamedJobHome(
       }
 
       @Override
+      public List<Leftover> leftovers(StateFolder folder, Map<String, String> env) {
+        return RemoteLeftovers.in(folder, env);
+      }
+
+      @Override
       public Servers connect(WorkerBackend backend, StopToken stop) {
         return new Connected(servers, request, stop);
       }
     };
+  }
+
+  @Override
+  public List<Leftover> leftovers(StateFolder folder, Map<String, String> env) {
+    return RemoteLeftovers.in(folder, env);
   }
 
   @Override

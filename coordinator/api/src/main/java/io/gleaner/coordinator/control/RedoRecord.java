@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.ResultBackups;
 import io.gleaner.ledger.LedgerSpec;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.gateway.GatewayNote;
-import io.gleaner.coordinator.job.session.LastProgress;
+import io.gleaner.coordinator.job.files.LastProgress;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.util.Optional;
 
 /** Reaches the run of a Job whose state folder is owned by a process on another node. */

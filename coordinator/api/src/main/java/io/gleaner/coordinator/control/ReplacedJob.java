@@ -1,12 +1,14 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.backend.leftovers.RemoteLeftovers;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.JobNotes;
+import io.gleaner.coordinator.job.files.FolderLead;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.JobNotes;
+import io.gleaner.coordinator.job.files.KeptSuspension;
+import io.gleaner.coordinator.job.files.SavedResults;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.KeptSuspension;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.job.session.SavedResults;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.lifecycle.FalseSuccesses;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
@@ -74,7 +76,7 @@ final class ReplacedJob implements AutoCloseable {
       JobServers servers, JobSession session, RerunOptions options, StopToken stop) {
     requireNotApplied(servers, options);
     requireSameCommand(servers, session.spec(), options);
-    session.lead(servers.files(session.uid()));
+    new FolderLead(session).take(servers.files(session.uid()));
     // The previous leader may have changed the command.
     requireSameCommand(servers, session.spec(), options);
     JobFiles files =
@@ -254,7 +256,7 @@ final class ReplacedJob implements AutoCloseable {
 
   /** Ends the Job and waits until no item runs. */
   private void stopItems(boolean foreignWorkers, String reason) {
-    Leftovers left = Leftovers.in(files.folder(), servers.caller().env());
+    Leftovers left = new Leftovers(RemoteLeftovers.in(files.folder(), servers.caller().env()));
     var _ = left.stop(session, "the list was updated");
     if (servers.own()) {
       // The embedded servers were just started, so no earlier worker can get another item.

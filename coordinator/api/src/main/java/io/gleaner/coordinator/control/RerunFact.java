@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.JobSummary;

@@ -2,10 +2,10 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.KeyColumn;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.ChoiceNeededException;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.files.ChoiceNeededException;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.ResultSources;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.WorkSources;

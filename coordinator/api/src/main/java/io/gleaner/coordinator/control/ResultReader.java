@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.UnknownResults;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.UnknownResults;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.lifecycle.FalseSuccesses;
 import io.gleaner.coordinator.lifecycle.LeftFileNotices;
 import io.gleaner.coordinator.lifecycle.SuccessNotices;

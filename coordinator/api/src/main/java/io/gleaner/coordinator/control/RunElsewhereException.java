@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.gateway.GatewayNote;
-import io.gleaner.coordinator.job.session.LastProgress;
+import io.gleaner.coordinator.job.files.LastProgress;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.statefolder.StateFolder;
 import java.util.Optional;
 
 /** Thrown when a Job belongs to a live process on another node that cannot be reached from here. */

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.LastSeen;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
+import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.gleaner.coordinator.inprocess;
 
-import io.gleaner.config.LocalWorkers;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
@@ -11,6 +10,7 @@ import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.worker.choice.ProcessChoice;
 import io.gleaner.worker.hosted.HostedHandler;
 import io.gleaner.worker.hosted.ThreadWorker;
 import io.gleaner.worker.setup.HandlerChoice;
@@ -55,7 +55,7 @@ public final class InProcessWorker implements StartedWorker {
   public static Starter of(OpenJob job, HandlerSettings handling, List<Bytes> command) {
     return (id, order, log) ->
         start(
-            launched(job, id, order, handling, command, HandlerChoice.of(handling, command)),
+            launched(job, id, order, handling, command, ProcessChoice.of(handling, command)),
             () -> false);
   }
 
@@ -92,7 +92,7 @@ public final class InProcessWorker implements StartedWorker {
         command,
         handler,
         job.files().attempts(),
-        LocalWorkers.of(job.files().folder()));
+        job.files().folder().localWorkers());
   }
 
   private static InProcessWorker start(WorkerRun run, BooleanSupplier isStuck) throws IOException {

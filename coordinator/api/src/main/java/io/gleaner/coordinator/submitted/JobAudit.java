@@ -6,7 +6,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.Observation;
 import io.gleaner.coordinator.standstill.Standstill;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;

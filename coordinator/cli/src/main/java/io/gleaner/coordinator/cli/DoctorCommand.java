@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.doctor.Checks;
@@ -14,6 +13,7 @@ import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.QueueNames;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.cli.kubectl.ObjectSelection;
 import io.gleaner.coordinator.cli.kubectl.SelectorOption;
 import io.gleaner.coordinator.cli.manage.AttachedOverview;
 import io.gleaner.coordinator.control.ControlPlane;
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.display.Description;
 import io.gleaner.coordinator.service.display.Tree;

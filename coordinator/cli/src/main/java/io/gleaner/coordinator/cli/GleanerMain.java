@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.config.FolderFence;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
@@ -39,12 +37,14 @@ import io.gleaner.failure.Spelling;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.jvm.UncaughtErrors;
 import io.gleaner.notation.JobName;
+import io.gleaner.options.Converters;
+import io.gleaner.options.IneffectiveOptions;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ClassPreloader;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
-import io.gleaner.settings.Converters;
-import io.gleaner.settings.IneffectiveOptions;
+import io.gleaner.statefolder.FolderFence;
+import io.gleaner.statefolder.StateFolder;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.cli;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Finding;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.report.WorkerLine;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateEntry;
+import io.gleaner.statefolder.StateEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;

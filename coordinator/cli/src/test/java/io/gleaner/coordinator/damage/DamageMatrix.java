@@ -2,7 +2,7 @@ package io.gleaner.coordinator.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateEntry;
+import io.gleaner.statefolder.StateEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

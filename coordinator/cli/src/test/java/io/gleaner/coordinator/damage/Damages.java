@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.damage;
 
-import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.damage.Damage.Kind;
+import io.gleaner.statefolder.StateEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.damage;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.gleaner.config.StateEntry;
+import io.gleaner.statefolder.StateEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.damage;
 
-import io.gleaner.config.StateEntry;
+import io.gleaner.statefolder.StateEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.gleaner.coordinator.damage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

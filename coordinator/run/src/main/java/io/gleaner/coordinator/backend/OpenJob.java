@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
 

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.disk.FileDigests;
 import io.gleaner.item.Bytes;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
 import java.io.IOException;

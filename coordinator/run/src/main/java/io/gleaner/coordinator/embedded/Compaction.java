@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.owner.RedisData;
+import io.gleaner.statefolder.StateFolder;
 import java.io.File;
 import java.net.URI;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

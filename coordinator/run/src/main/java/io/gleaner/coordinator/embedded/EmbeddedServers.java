@@ -1,9 +1,7 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.coordinator.owner.StateLock;
@@ -13,7 +11,10 @@ import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

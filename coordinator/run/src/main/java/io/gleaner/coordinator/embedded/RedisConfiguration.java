@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;

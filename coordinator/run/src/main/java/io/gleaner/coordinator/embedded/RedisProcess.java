@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.process.OwnSession;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

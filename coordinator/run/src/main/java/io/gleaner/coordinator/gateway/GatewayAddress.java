@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.gateway;
 
 import io.gleaner.failure.GleanerException;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.Inet4Address;

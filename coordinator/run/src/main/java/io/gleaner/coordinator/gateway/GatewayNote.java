@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.gateway;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.endpoint.TlsFiles;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

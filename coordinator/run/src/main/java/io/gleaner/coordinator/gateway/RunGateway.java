@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.gateway;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.statefolder.StateFolder;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.gateway;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.statefolder.StateFolder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

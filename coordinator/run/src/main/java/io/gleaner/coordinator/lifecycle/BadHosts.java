@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.JobSummary;

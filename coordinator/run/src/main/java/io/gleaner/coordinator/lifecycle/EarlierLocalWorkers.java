@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.config.LocalWorkers;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.statefolder.StateFolder;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -18,7 +18,7 @@ public final class EarlierLocalWorkers {
 
   /** Notes the workers that are recorded now. */
   public EarlierLocalWorkers(StateFolder folder) {
-    records = LocalWorkers.of(folder);
+    records = folder.localWorkers();
     ids = new HashSet<>(records.ids());
   }
 

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.Source;
 import io.gleaner.coordinator.job.sources.SourceChanges;

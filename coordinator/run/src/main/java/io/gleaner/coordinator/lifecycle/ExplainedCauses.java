@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.ledger.JobSummary;
 import java.util.EnumSet;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.RateChange;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Halt(boolean waits, long failures, boolean percent) {
   private static final Pattern RULE = Pattern.compile("(now|soon),fail=([1-9][0-9]{0,8})(%?)");
-
-  /** A time between two starts so long that nothing starts while running items finish. */
-  private static final long NO_STARTS_MICROS = TimeUnit.DAYS.toMicros(365);
 
   /**
    * Parses the value of {@code --halt} for a run with this number of slots. Returns null for a rule
@@ -76,18 +73,13 @@ public record Halt(boolean waits, long failures, boolean percent) {
         : failed >= failures;
   }
 
-  /** Returns whether a rule keeps the Job from starting items while the running ones finish. */
-  static boolean holds(JobSummary job) {
-    return job.spec().stepMicros() == NO_STARTS_MICROS;
-  }
-
   /** Applies the rule to the Job as it was just seen. Cancelled items do not count as failures. */
   public void enforce(JobSession session, JobSummary job, OptionalLong total) {
     if (job.ended() || !isReached(job.failed() - job.cancelled(), total)) {
       return;
     }
-    if (waits && !holds(job)) {
-      session.asLeader(token -> new LedgerRequest.SetRate(token, NO_STARTS_MICROS));
+    if (waits && !RateChange.isHalted(job)) {
+      session.asLeader(token -> new LedgerRequest.SetRate(token, RateChange.NO_STARTS_MICROS));
       session.tell("--halt: starting no more items, and waiting for those that are running.");
     } else if (!waits || job.running() == 0) {
       // The next run that opens the Job restores its own interval between starts.

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.Source;
 import io.gleaner.coordinator.job.sources.SourceChanges;
@@ -9,7 +9,7 @@ import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Digests;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.report.WorkerLine;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.collect.CollectorPace;
 import io.gleaner.coordinator.results.output.Results;

@@ -5,7 +5,11 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
+import java.util.List;
+import java.util.Map;
 
 /** The place where a Job is kept: its servers and its state folder. {@link JobRun} opens it. */
 public interface JobHome {
@@ -34,6 +38,11 @@ public interface JobHome {
    */
   default boolean isApplied() {
     return false;
+  }
+
+  /** Returns the workers that earlier runs have left on other machines. */
+  default List<Leftover> leftovers(StateFolder folder, Map<String, String> env) {
+    return List.of();
   }
 
   /** The servers of a Job, for as long as a run uses them. */

@@ -4,6 +4,7 @@ import io.gleaner.command.Code;
 import io.gleaner.command.CommandReading;
 import io.gleaner.command.WorkFingerprint;
 import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -13,19 +14,19 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.CheckpointPlaces;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.JobNotes;
+import io.gleaner.coordinator.job.files.CheckpointPlaces;
+import io.gleaner.coordinator.job.files.FolderLead;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.JobNotes;
+import io.gleaner.coordinator.job.files.KeptSuspension;
+import io.gleaner.coordinator.job.files.LastSeen;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.KeptSuspension;
-import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
@@ -52,8 +53,8 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.platform.ExpectedVariables;
 import io.gleaner.platform.OperatingSystem;
-import io.gleaner.process.ExpectedVariables;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
@@ -571,7 +572,7 @@ public final class JobRun implements AutoCloseable {
     if (home.isApplied()) {
       session().lead();
     } else {
-      session().lead(files());
+      new FolderLead(session()).take(files());
       new KeptSuspension(files().folder()).applyTo(session());
       keepEarlierResults();
     }
@@ -607,7 +608,7 @@ public final class JobRun implements AutoCloseable {
   /** Stops the workers of earlier runs that the backend does not take over. */
   private void stopEarlierWorkers(RunOwner owner) {
     resources.add(this::stopRemainingWorkers);
-    Leftovers earlier = Leftovers.in(files().folder(), env);
+    Leftovers earlier = new Leftovers(home.leftovers(files().folder(), env));
     if (earlier.isEmpty()) {
       return;
     }
@@ -645,7 +646,7 @@ public final class JobRun implements AutoCloseable {
     if (backend.handsWorkersOn() || files().folder().isReplaced()) {
       return;
     }
-    Leftovers remaining = Leftovers.in(files().folder(), env);
+    Leftovers remaining = new Leftovers(home.leftovers(files().folder(), env));
     if (!pipeline.isStopped() && seen().stream().noneMatch(JobSummary::ended)) {
       return;
     }

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LeftFilesReport;

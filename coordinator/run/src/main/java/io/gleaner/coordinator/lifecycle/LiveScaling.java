@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.SlotPlan;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;

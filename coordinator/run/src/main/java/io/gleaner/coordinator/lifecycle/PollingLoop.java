@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.SteadyClock;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Backlog;

@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.LastProgress;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.LastProgress;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

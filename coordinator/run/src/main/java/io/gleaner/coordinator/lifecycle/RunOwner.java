@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.FrontEnd;

@@ -1,10 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.config.OutputFolders;
-import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -15,11 +12,14 @@ import io.gleaner.coordinator.input.WatchedItems;
 import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.fill.Republisher;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.items.order.FolderRecords;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.coordinator.launch.Leftover;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.ListedInputs;
 import io.gleaner.coordinator.results.output.Results;
@@ -38,6 +38,7 @@ import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.ItemInputs;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.SendSettings;
+import io.gleaner.statefolder.OutputFolders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -202,7 +203,7 @@ final class RunPipeline {
 
   /** Returns a filler for a caller that only publishes the items, or only compares them. */
   Filler filler(ItemSource input, Notices notices) {
-    return new Filler(session, queue, input, job.files(), stop, notices);
+    return new Filler(session, queue, input, new FolderRecords(job.files()), stop, notices);
   }
 
   /**
@@ -224,7 +225,9 @@ final class RunPipeline {
     ItemSource source = sender == null ? input : sender.input();
     Optional<ItemNeeds> sized = backend.needs().or(() -> needs);
 
-    Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner.notices());
+    Filler items =
+        new Filler(
+            session, queue, source, new FolderRecords(job.files()), whileRunning, owner.notices());
     filler = items;
     items.beforePublishing(publishing);
     owner.itemKind().ifPresent(items::recordColumns);

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.ChoiceNeededException;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.JobNotes;
+import io.gleaner.coordinator.job.files.ChoiceNeededException;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.JobNotes;
+import io.gleaner.coordinator.job.files.ResultSources;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceWatch;

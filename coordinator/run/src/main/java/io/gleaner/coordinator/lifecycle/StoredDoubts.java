@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.ledger.ItemResult;

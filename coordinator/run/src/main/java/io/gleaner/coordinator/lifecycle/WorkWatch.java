@@ -5,7 +5,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Provenance;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.lifecycle.ExcusedDeaths.Outcomes;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.FrontEnd;

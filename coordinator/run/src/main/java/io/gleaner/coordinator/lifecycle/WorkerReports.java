@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;

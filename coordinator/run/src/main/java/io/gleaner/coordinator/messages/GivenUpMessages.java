@@ -4,8 +4,8 @@ import static io.gleaner.coordinator.job.session.NumberedNotes.indexIn;
 
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.job.session.NumberedNotes;

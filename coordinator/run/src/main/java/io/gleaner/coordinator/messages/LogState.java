@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.queue.SourceQueue.Message;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.messages;
 
+import io.gleaner.coordinator.input.Until;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.messages;
 
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.item.Bytes;

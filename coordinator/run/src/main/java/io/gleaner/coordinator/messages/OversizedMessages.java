@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.queue.SourceQueue;

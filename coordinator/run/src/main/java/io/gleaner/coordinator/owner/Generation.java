@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

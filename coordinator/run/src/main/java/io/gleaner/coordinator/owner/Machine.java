@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 
 /**
  * The identity of a machine or a container. A fact that the system does not provide is empty.

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.statefolder.StateFolder;
 import java.util.Optional;
 
 /** Says who owns a state folder. Finding that out changes nothing in the folder. */

@@ -1,9 +1,5 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.FolderFence;
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -11,6 +7,10 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.FolderFence;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

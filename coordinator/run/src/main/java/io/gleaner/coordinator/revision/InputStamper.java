@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.revision;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.FileState;
 import io.gleaner.coordinator.plan.ItemNumbering;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.plan.Decision;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.plan.Decision.State;
 import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.plan.Policy;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;

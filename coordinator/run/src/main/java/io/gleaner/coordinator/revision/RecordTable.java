@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.coordinator.plan.Identities;
 import io.gleaner.coordinator.plan.ItemRecord;
@@ -9,7 +10,6 @@ import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.DeliveredResults;
 import io.gleaner.coordinator.store.LogRewriter;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.plan.Identity;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import java.util.List;
 import java.util.Set;

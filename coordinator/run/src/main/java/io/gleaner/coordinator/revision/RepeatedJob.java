@@ -2,8 +2,8 @@ package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.job.session.ChoiceNeededException;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.ChoiceNeededException;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Identity;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.FileState;
 import io.gleaner.coordinator.plan.ItemRecord;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.revision;
 
-import io.gleaner.coordinator.job.session.ChoiceNeededException;
+import io.gleaner.coordinator.job.files.ChoiceNeededException;
 import io.gleaner.coordinator.plan.Decision.State;
 import io.gleaner.coordinator.plan.FileState;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Fingerprint;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.revision;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.standstill;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 
 /** Explains messages that the broker has taken out of a Job's queue by itself. */
 public final class DroppedMessages {

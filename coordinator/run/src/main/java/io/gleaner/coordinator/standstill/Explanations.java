@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.standstill;
 
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.standstill.Facts.Idle;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.Installation;

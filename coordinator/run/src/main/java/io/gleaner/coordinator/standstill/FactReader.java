@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.standstill.Facts.Idle;

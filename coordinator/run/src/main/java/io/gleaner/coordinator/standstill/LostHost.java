@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.standstill;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.SingleQuotes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.store;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.RawPath;
 import io.gleaner.ledger.ItemResult;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.store;
 
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.store;
 
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.ledger.ItemResult;

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.store;
 
 import io.gleaner.coordinator.concurrent.ParallelMap;
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;

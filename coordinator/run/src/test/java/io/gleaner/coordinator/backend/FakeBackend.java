@@ -1,6 +1,12 @@
 package io.gleaner.coordinator.backend;
 
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.launch.ReconciledPool;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerLauncher;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerOrder;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.ExitCode;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.gleaner.coordinator.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.StandInProgram;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.embedded;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

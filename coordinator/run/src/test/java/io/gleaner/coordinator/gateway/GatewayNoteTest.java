@@ -2,10 +2,10 @@ package io.gleaner.coordinator.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

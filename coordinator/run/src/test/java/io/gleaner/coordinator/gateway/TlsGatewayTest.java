@@ -3,13 +3,13 @@ package io.gleaner.coordinator.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.endpoint.TlsFiles;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisOptions;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,10 +2,10 @@ package io.gleaner.coordinator.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.coordinator.backend.SlotRange;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.launch.SlotRange;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.endpoint.Endpoints;
 import java.io.InputStream;
 import java.net.URI;

@@ -2,15 +2,15 @@ package io.gleaner.coordinator.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;
 import io.gleaner.report.WorkerLine;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

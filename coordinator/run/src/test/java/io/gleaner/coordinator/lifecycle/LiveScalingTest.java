@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.coordinator.backend.ReconciledPool;
-import io.gleaner.coordinator.backend.SlotPlan;
-import io.gleaner.coordinator.backend.local.ProcessLauncher;
-import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.launch.ProcessLauncher;
+import io.gleaner.coordinator.launch.ReconciledPool;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Ledger;

@@ -3,8 +3,8 @@ package io.gleaner.coordinator.owner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.gleaner.simulation.combination;
 
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.gleaner.simulation.combination;
 
 import io.gleaner.coordinator.control.MessageList;
+import io.gleaner.coordinator.input.Until;
 import io.gleaner.coordinator.messages.MessageSource;
-import io.gleaner.coordinator.messages.Until;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.queue.amqp.RealBroker;

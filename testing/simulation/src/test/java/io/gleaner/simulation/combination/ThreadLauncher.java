@@ -1,12 +1,12 @@
 package io.gleaner.simulation.combination;
 
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.SlotRange;
-import io.gleaner.coordinator.backend.WorkerLauncher;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotRange;
+import io.gleaner.coordinator.launch.WorkerLauncher;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Notices;
@@ -17,16 +17,16 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.Settings;
+import io.gleaner.worker.choice.ProcessChoice;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.container.ContainerTrial;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
-import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.runtime.Worker;
-import io.gleaner.worker.setup.HandlerChoice;
 import io.gleaner.worker.setup.WorkerIdentity;
 import io.gleaner.worker.setup.WorkerPlace;
 import io.gleaner.worker.setup.WorkerRun;
@@ -120,7 +120,7 @@ final class ThreadLauncher implements WorkerLauncher {
   }
 
   /** Returns a handler that behaves like the given one, and records when its attempts may start. */
-  private HandlerChoice notingTurns(Host host, HandlerChoice choice) {
+  private ProcessChoice notingTurns(Host host, ProcessChoice choice) {
     return (id, guard, err, streams, outputs) -> {
       Handler real = choice.open(id, guard, err, streams, outputs);
       InvocationHandler forward =
@@ -153,7 +153,7 @@ final class ThreadLauncher implements WorkerLauncher {
   }
 
   /** The workers of one machine share its resources, unless they are in different Slurm jobs. */
-  private HandlerChoice handler(Host host, HandlerSettings settings) {
+  private ProcessChoice handler(Host host, HandlerSettings settings) {
     OutputSettings output = settings.output();
     return (id, guard, err, streams, outputs) ->
         new CommandHandler(
@@ -172,7 +172,7 @@ final class ThreadLauncher implements WorkerLauncher {
                         ? ContainerTrial.prepare(settings, description.command(), id, err)
                         : null),
             output == null ? null : new OutputFiles(output, item -> List.of(), outputs),
-            guard.get(),
+            guard,
             (attempt, line) -> seen.note(line),
             /* onlyOldCalls= */ false);
   }

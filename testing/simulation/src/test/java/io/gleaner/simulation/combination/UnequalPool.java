@@ -1,9 +1,9 @@
 package io.gleaner.simulation.combination;
 
-import io.gleaner.coordinator.backend.ReconciledPool;
-import io.gleaner.coordinator.backend.SlotPlan;
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.launch.ReconciledPool;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;

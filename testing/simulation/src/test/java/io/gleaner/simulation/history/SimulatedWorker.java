@@ -1,7 +1,7 @@
 package io.gleaner.simulation.history;
 
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;

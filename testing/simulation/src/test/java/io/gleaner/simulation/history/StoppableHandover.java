@@ -1,6 +1,5 @@
 package io.gleaner.simulation.history;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -8,6 +7,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.gleaner.worker.handler.container;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.scratch.Place;
 import io.gleaner.worker.scratch.VisibleFiles;

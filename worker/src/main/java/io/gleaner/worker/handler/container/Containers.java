@@ -12,17 +12,17 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.process.ContainerControl;
-import io.gleaner.process.RawArguments;
 import io.gleaner.process.TemporaryFolder;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.memory.WatchedAllocation;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.Spawner;
-import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.scratch.LeftFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,7 +158,7 @@ public final class Containers {
       List<Bytes> words,
       List<Bytes> variables,
       @Nullable Bytes output,
-      Allocation allocation)
+      WatchedAllocation allocation)
       throws IOException {
     return create(newFolder(), assignment, words, variables, output, allocation);
   }
@@ -170,7 +170,7 @@ public final class Containers {
       List<Bytes> words,
       List<Bytes> variables,
       @Nullable Bytes output,
-      Allocation allocation)
+      WatchedAllocation allocation)
       throws IOException {
     Mounts mounts = commonMounts();
     if (!settings.isStream()) {

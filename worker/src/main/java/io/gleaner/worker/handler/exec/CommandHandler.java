@@ -11,11 +11,15 @@ import io.gleaner.process.ContainerControl;
 import io.gleaner.retry.FailureAction;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.StderrSink;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.SuccessListener;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.container.Containers;
+import io.gleaner.worker.handler.memory.WatchedAllocation;
+import io.gleaner.worker.handler.memory.WatchedAllocation.MemoryFailure;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
@@ -23,10 +27,7 @@ import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
-import io.gleaner.worker.resources.Allocation;
-import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import io.gleaner.worker.scratch.LeftFiles;
-import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final ExecSettings settings;
   private final @Nullable OutputFiles files;
   private final ProcessGuard guard;
-  private final ItemStderr.Sink stderr;
+  private final StderrSink stderr;
   private final Spawner spawner;
   private final Provisions provisions;
   private final MoreFiles more;
@@ -73,7 +74,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       Provisions provisions,
       @Nullable OutputFiles files,
       ProcessGuard guard,
-      ItemStderr.Sink stderr,
+      StderrSink stderr,
       boolean onlyOldCalls) {
     super("command", thread -> {});
     this.command = command;
@@ -83,7 +84,9 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     this.stderr = stderr;
     this.provisions = provisions;
     this.spawner =
-        Spawner.forCommands(provisions.variables().without(settings.environment()), onlyOldCalls);
+        Spawner.forCommands(
+            provisions.variables().without(new AttemptVariables(settings).inherited()),
+            onlyOldCalls);
     this.more = new MoreFiles(new ContainerControl(settings.worker()).ownFolder());
   }
 
@@ -141,7 +144,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   protected AttemptOutcome run(ProcessAttempt attempt, Assignment assignment, Stopwatch watch) {
     long waitingSince = System.nanoTime();
-    Allocation allocation = provisions.allocator().allocate(assignment, attempt::stopRequested);
+    WatchedAllocation allocation =
+        provisions.allocator().allocate(assignment, attempt::stopRequested);
     if (allocation == null) {
       return watch.failed("stopped before it was started");
     }
@@ -169,7 +173,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private AttemptOutcome runWithInput(
       ProcessAttempt attempt,
       Assignment assignment,
-      Allocation allocation,
+      WatchedAllocation allocation,
       @Nullable Bytes output,
       Stopwatch watch) {
     InputFiles inputs = provisions.inputs();
@@ -185,7 +189,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private AttemptOutcome run(
       ProcessAttempt attempt,
       Assignment assignment,
-      Allocation allocation,
+      WatchedAllocation allocation,
       @Nullable Bytes output,
       Stopwatch watch) {
     List<Bytes> words;
@@ -224,7 +228,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed("stopped before it was started");
     }
     String found = more.name(assignment);
-    variables.addAll(settings.variables(assignment, found, output));
+    variables.addAll(new AttemptVariables(settings).ofAttempt(assignment, found, output));
     // An image's sh need not be bash, even if that of this machine is.
     Bytes shell = containers == null ? file : Bytes.utf8("sh");
     PipeWatch pipe =
@@ -337,7 +341,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
      * output. Returns null if a signal killed the process before it could execute the command.
      */
     @Nullable AttemptOutcome awaitOutcome(
-        ProcessAttempt attempt, Allocation allocation, Stopwatch watch) {
+        ProcessAttempt attempt, WatchedAllocation allocation, Stopwatch watch) {
       ExitStatus status;
       try {
         attempt.attach(program.process);

@@ -1,7 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.handler.memory.WatchedAllocator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ final class IdlePrograms implements AutoCloseable {
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final Map<Integer, StreamChild> programs = new ConcurrentHashMap<>();
-  private final Allocator allocator;
+  private final WatchedAllocator allocator;
   private final Duration grace;
   private volatile @Nullable Thread checker;
   private volatile boolean contended;
   private volatile boolean memoryWanted;
   private volatile boolean closed;
 
-  IdlePrograms(Allocator allocator, Duration grace) {
+  IdlePrograms(WatchedAllocator allocator, Duration grace) {
     this.allocator = allocator;
     this.grace = grace;
   }

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.StderrSink;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -11,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Passes an item's standard error to its log, splits it into lines for a {@link Sink}, and keeps
- * the last few kilobytes for the failure report. A progress bar, which redraws one line after each
- * carriage return, becomes a line every few seconds. Not thread-safe.
+ * Passes an item's standard error to its log, splits it into lines for a {@link StderrSink}, and
+ * keeps the last few kilobytes for the failure report. A progress bar, which redraws one line after
+ * each carriage return, becomes a line every few seconds. Not thread-safe.
  */
 public final class ItemStderr {
   static final int MAX_LINE_BYTES = 8 * 1024;
@@ -23,7 +24,7 @@ public final class ItemStderr {
 
   private static final byte[] EMPTY = {};
 
-  private final Sink sink;
+  private final StderrSink sink;
   private final Assignment assignment;
   private final AttemptLogs logs;
   private byte[] line = EMPTY;
@@ -38,7 +39,7 @@ public final class ItemStderr {
   /** True once the current line counts as a progress bar, of which only the last state is kept. */
   private boolean progressBar;
 
-  ItemStderr(Sink sink, Assignment assignment, AttemptLogs logs) {
+  ItemStderr(StderrSink sink, Assignment assignment, AttemptLogs logs) {
     this.sink = sink;
     this.assignment = assignment;
     this.logs = logs;
@@ -169,21 +170,5 @@ public final class ItemStderr {
     System.arraycopy(tail, tail.length - kept, joined, 0, kept);
     System.arraycopy(bytes, count - added, joined, kept, added);
     tail = joined;
-  }
-
-  /**
-   * Receives the lines that commands write to standard error. Implementations must be thread-safe.
-   */
-  @FunctionalInterface
-  public interface Sink {
-    /**
-     * Receives one line without its terminator. A line longer than 8 KiB arrives in several pieces.
-     */
-    void line(Assignment attempt, String line);
-
-    /** Receives the reason for which Gleaner has failed an attempt. */
-    default void failure(Assignment attempt, String reason) {
-      line(attempt, reason);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.Child;
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -12,8 +12,8 @@ import io.gleaner.settings.ArrayIndex;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.memory.WatchedAllocation;
 import io.gleaner.worker.handler.posix.Environment;
-import io.gleaner.worker.resources.Allocation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -163,7 +163,7 @@ public final class ItemVariables {
    * Returns a modifiable list of the entries for one item. Throws a configuration error if the item
    * cannot be put into a variable.
    */
-  List<Bytes> of(Assignment assignment, @Nullable Bytes output, Allocation allocation) {
+  List<Bytes> of(Assignment assignment, @Nullable Bytes output, WatchedAllocation allocation) {
     List<Bytes> entries = new ArrayList<>();
     long milliCpus = allocation.size().milliCpus();
     long threads = Math.max(1, milliCpus > 0 ? milliCpus / ItemResources.PARTS : defaultThreads);

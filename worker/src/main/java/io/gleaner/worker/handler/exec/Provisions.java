@@ -5,9 +5,8 @@ import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemSetup;
 import io.gleaner.worker.handler.container.Containers;
-import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.handler.memory.WatchedAllocator;
 import io.gleaner.worker.scratch.LeftFiles;
-import io.gleaner.worker.transfer.InputFiles;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param containers starts the programs, or is null if they run on the host itself
  */
 public record Provisions(
-    Allocator allocator,
+    WatchedAllocator allocator,
     ItemVariables variables,
     @Nullable InputFiles inputs,
     @Nullable Containers containers) {
@@ -29,14 +28,17 @@ public record Provisions(
    */
   public static Provisions of(
       HandlerSettings settings, Map<String, String> env, ControlGroups groups) {
-    Allocator allocator = new Allocator(settings.setup(), env, groups);
+    WatchedAllocator allocator = new WatchedAllocator(settings.setup(), env, groups);
     return new Provisions(allocator, ItemVariables.of(settings, env), null, null);
   }
 
   /** Returns the provisions for items that need nothing in particular. */
   public static Provisions none() {
     return new Provisions(
-        new Allocator(ItemSetup.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null, null);
+        new WatchedAllocator(ItemSetup.NONE, Map.of(), ControlGroups.OWN),
+        ItemVariables.NONE,
+        null,
+        null);
   }
 
   /** Returns these provisions with another source of input files. */

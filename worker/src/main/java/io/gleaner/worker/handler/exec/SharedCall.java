@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;

@@ -2,6 +2,8 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.StderrSink;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.SpawnException;
 import java.io.IOException;
 import java.util.List;
@@ -31,7 +33,7 @@ final class SharedPrograms implements AutoCloseable {
   private final ExecSettings settings;
   private final StreamLauncher launcher;
   private final StreamOutcomes outcomes;
-  private final ItemStderr.Sink stderr;
+  private final StderrSink stderr;
   private final Unshared unshared;
   private final Group usual = new Group();
   private final Set<SharedProgram> programs = ConcurrentHashMap.newKeySet();
@@ -54,7 +56,7 @@ final class SharedPrograms implements AutoCloseable {
       ExecSettings settings,
       StreamLauncher launcher,
       StreamOutcomes outcomes,
-      ItemStderr.Sink stderr,
+      StderrSink stderr,
       Unshared unshared) {
     this.isPossible = isPossible;
     this.settings = settings;

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.handler.output.ExecSettings;
 import java.util.function.LongSupplier;
 
 /** One attempt of a stream handler, which may take several processes to reach an outcome. */

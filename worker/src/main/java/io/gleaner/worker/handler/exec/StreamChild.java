@@ -6,13 +6,14 @@ import static io.gleaner.worker.handler.exec.PipedProgram.STDOUT;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.memory.WatchedAllocation;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.PermitPipe;
 import io.gleaner.worker.handler.posix.Pipes;
-import io.gleaner.worker.resources.Allocation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +42,7 @@ final class StreamChild {
   private static final long PAUSE_NANOS_PER_REPLY = 2_000;
 
   final PipedProgram program;
-  final Allocation allocation;
+  final WatchedAllocation allocation;
 
   /** When the program was started, according to {@link System#nanoTime}. */
   final long startedAt = System.nanoTime();
@@ -89,7 +90,7 @@ final class StreamChild {
 
   StreamChild(
       PipedProgram program,
-      Allocation allocation,
+      WatchedAllocation allocation,
       ExecSettings settings,
       boolean isRunner,
       @Nullable PermitPipe permits) {

@@ -3,15 +3,16 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.StderrSink;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.container.Containers;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.scratch.LeftFiles;
-import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   private final StreamProgram command;
   private final ExecSettings settings;
-  private final ItemStderr.Sink stderr;
+  private final StderrSink stderr;
   private final Provisions provisions;
   private final IdlePrograms idle;
   private final StreamLauncher launcher;
@@ -55,7 +56,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       ExecSettings settings,
       Provisions provisions,
       ProcessGuard guard,
-      ItemStderr.Sink stderr) {
+      StderrSink stderr) {
     this(
         new StreamProgram(file, words, StreamProgram.Kind.OWN, /* mayBeShared= */ false),
         settings,
@@ -70,7 +71,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       ExecSettings settings,
       Provisions provisions,
       ProcessGuard guard,
-      ItemStderr.Sink stderr) {
+      StderrSink stderr) {
     super("stream", thread -> {});
     this.command = command;
     this.settings = settings;

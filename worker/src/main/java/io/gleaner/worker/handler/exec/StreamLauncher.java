@@ -2,16 +2,18 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.StderrSink;
 import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.container.Containers;
+import io.gleaner.worker.handler.memory.WatchedAllocation;
+import io.gleaner.worker.handler.memory.WatchedAllocator;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.PermitPipe;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
-import io.gleaner.worker.resources.Allocation;
-import io.gleaner.worker.resources.Allocator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +27,7 @@ final class StreamLauncher {
   private final ExecSettings settings;
   private final Provisions provisions;
   private final ProcessGuard guard;
-  private final ItemStderr.Sink stderr;
+  private final StderrSink stderr;
   private final IdlePrograms idle;
   private final Supplier<Turns> turns;
   private final Spawner spawner;
@@ -37,7 +39,7 @@ final class StreamLauncher {
       ExecSettings settings,
       Provisions provisions,
       ProcessGuard guard,
-      ItemStderr.Sink stderr,
+      StderrSink stderr,
       IdlePrograms idle,
       Supplier<Turns> turns) {
     this.command = command;
@@ -49,7 +51,8 @@ final class StreamLauncher {
     this.turns = turns;
     this.spawner =
         Spawner.forCommands(
-            provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+            provisions.variables().without(new AttemptVariables(settings).inherited()),
+            /* onlyOldCalls= */ false);
     Containers containers = provisions.containers();
     this.usesPermits =
         command.isRunner()
@@ -75,7 +78,7 @@ final class StreamLauncher {
   @Nullable StreamChild start(
       ProcessAttempt run, Assignment assignment, long waitingSince, List<Bytes> further)
       throws SpawnException, IOException {
-    Allocation allocation = allocate(run, assignment);
+    WatchedAllocation allocation = allocate(run, assignment);
     if (allocation == null) {
       return null;
     }
@@ -87,7 +90,7 @@ final class StreamLauncher {
     PermitPipe permits = null;
     try {
       List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
-      variables.addAll(settings.variables(assignment.job()));
+      variables.addAll(new AttemptVariables(settings).ofStream(assignment.job()));
       variables.addAll(command.variables());
       variables.addAll(further);
       Pipes pipes = PipedProgram.newPipes();
@@ -142,11 +145,11 @@ final class StreamLauncher {
    * Waits for an item's resources. If items differ, idle programs may have the room that the worker
    * has counted as free, so they give way at once.
    */
-  private @Nullable Allocation allocate(ProcessAttempt run, Assignment assignment) {
-    Allocator allocator = provisions.allocator();
+  private @Nullable WatchedAllocation allocate(ProcessAttempt run, Assignment assignment) {
+    WatchedAllocator allocator = provisions.allocator();
     if (assignment.limits() != null) {
       do {
-        Allocation free = allocator.allocate(assignment, () -> true);
+        WatchedAllocation free = allocator.allocate(assignment, () -> true);
         if (free != null) {
           return free;
         }

@@ -4,10 +4,11 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ResourceUsage;
+import io.gleaner.worker.handler.memory.WatchedAllocation.MemoryFailure;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.SpawnException;
-import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import org.jspecify.annotations.Nullable;
 
 /**

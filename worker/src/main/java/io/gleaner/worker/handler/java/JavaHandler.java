@@ -4,22 +4,25 @@ import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.resources.ControlGroups;
 import io.gleaner.retry.FailureAction;
 import io.gleaner.retry.FailurePolicy;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptFailure;
 import io.gleaner.worker.handler.BorrowedThreads;
 import io.gleaner.worker.handler.FailedItem;
+import io.gleaner.worker.handler.InputSupply;
+import io.gleaner.worker.handler.PrintedStderr;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.SubmittedJob;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
-import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.scratch.LeftFiles;
-import io.gleaner.worker.transfer.InputFiles;
-import java.nio.file.Path;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +51,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final ExecSettings settings;
   private final Consumer<String> unstoppable;
   private final Code code;
-  private final @Nullable InputFiles inputs;
+  private final @Nullable InputSupply inputs;
   private final ScheduledExecutorService timer = DaemonThreads.timer("handler-timer");
   private final boolean ownsTimer = !DaemonThreads.areReused();
   private final LongSupplier pausedNanos;
@@ -73,7 +76,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       ExecSettings settings,
       Consumer<String> unstoppable,
       Code code,
-      @Nullable InputFiles inputs,
+      @Nullable InputSupply inputs,
       LongSupplier pausedNanos) {
     super(threadsFor(code));
     this.settings = settings;
@@ -99,25 +102,21 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Loads a handler from jars and class directories.
+   * Runs a handler that Gleaner has loaded, and closes it in the end.
    *
-   * @param name the handler's name, or null if the class path contains only one
    * @param unstoppable receives a message for the user when a handler ignores an interrupt; it must
    *     not block, and must halt the process before the item's lease expires
    * @param inputs fetches each item's files, or is null if none are sent to this worker
    * @param pausedNanos gives the time for which the worker has been paused, which no timeout counts
-   * @throws io.gleaner.failure.GleanerException a configuration error if the handler cannot be
-   *     found or loaded
    */
-  public static JavaHandler load(
-      List<Path> entries,
-      @Nullable String name,
+  public static JavaHandler owning(
+      WorkHandler handler,
+      ClassLoader loader,
       ExecSettings settings,
       Consumer<String> unstoppable,
-      @Nullable InputFiles inputs,
+      @Nullable InputSupply inputs,
       LongSupplier pausedNanos) {
-    HandlerClassPath classPath = HandlerClassPath.open(entries);
-    Code code = new Code(classPath.find(name), classPath.loader(), /* owned= */ true);
+    Code code = new Code(handler, loader, /* owned= */ true);
     return new JavaHandler(settings, unstoppable, code, inputs, pausedNanos);
   }
 
@@ -202,12 +201,14 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Makes each item wait until the other workers of this machine leave room for it. The handler
-   * closes the allocator.
+   * Makes the handler print its failures. If its items have sizes, each waits until the other
+   * workers of this machine leave room for it.
    */
-  public JavaHandler sharing(Allocator machine) {
-    allocator = machine;
-    return this;
+  public JavaHandler equipped(HandlerSettings handling, PrintStream err) {
+    if (handling.hasItemSizes()) {
+      allocator = new Allocator(handling.setup(), System.getenv(), ControlGroups.OWN);
+    }
+    return reportingTo(new PrintedStderr(err)::line);
   }
 
   @Override
@@ -244,15 +245,23 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       closeTimer();
       running().forEach(run -> report(run, "had to stop"));
     }
-    Allocator machine = allocator;
-    if (machine != null) {
-      machine.close();
-    }
   }
 
   private void closeTimer() {
     if (ownsTimer) {
       var _ = timer.shutdownNow();
+    }
+  }
+
+  /** Closes a handler that is {@link AutoCloseable}, and only warns if that fails. */
+  public static void closeIfPossible(WorkHandler handler) {
+    if (handler instanceof AutoCloseable closeable) {
+      try {
+        closeable.close();
+      } catch (Throwable e) {
+        // User code may throw anything, and the results of its items are already recorded.
+        LOG.warn("closing the handler {} has failed: {}", handler.name(), e.toString());
+      }
     }
   }
 
@@ -262,7 +271,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
         "handler-close",
         () -> {
           Thread.currentThread().setContextClassLoader(code.loader());
-          HandlerClassPath.closeIfPossible(code.handler());
+          closeIfPossible(code.handler());
           done.complete(true);
         });
     if (!done.completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS).join()) {
@@ -307,7 +316,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       return runWithInput(run, assignment, watch);
     }
     long waitingSince = System.nanoTime();
-    try (Allocation room = machine.allocate(assignment, run::cancelled)) {
+    try (Allocation room = assignment.allocateFrom(machine, run::cancelled)) {
       return room == null || !turns().awaitSince(waitingSince, run::cancelled)
           ? watch.failed("stopped before it was started")
           : runWithInput(run, assignment, Stopwatch.start());

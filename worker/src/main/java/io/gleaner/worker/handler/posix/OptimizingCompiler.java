@@ -3,7 +3,7 @@ package io.gleaner.worker.handler.posix;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import io.gleaner.item.Bytes;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.DirectoryStream;

@@ -7,6 +7,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
 import java.io.UncheckedIOException;

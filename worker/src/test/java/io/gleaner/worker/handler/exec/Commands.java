@@ -6,6 +6,8 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.StderrSink;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.NoGuard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +33,7 @@ final class Commands implements AutoCloseable {
 
   private Commands(
       CommandLine line, ExecSettings settings, @Nullable OutputFiles files, boolean onlyOldCalls) {
-    ItemStderr.Sink sink = (item, text) -> stderr.add(item.index() + ": " + text);
+    StderrSink sink = (item, text) -> stderr.add(item.index() + ": " + text);
     handler =
         new CommandHandler(
             line, settings, Provisions.none(), files, new NoGuard(), sink, onlyOldCalls);

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.options.HandlerOptions;
 import io.gleaner.resources.ControlGroups;
-import io.gleaner.settings.HandlerOptions;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.StderrSink;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.NoGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -273,7 +275,7 @@ class ItemResourcesTest {
     List<Bytes> words =
         Stream.of("/bin/sh", write(FUNCTIONS.formatted(root) + script)).map(Bytes::utf8).toList();
     ExecSettings exec = Commands.settings(null, 1 << 20);
-    ItemStderr.Sink sink = (item, line) -> stderr.add(line);
+    StderrSink sink = (item, line) -> stderr.add(line);
     Handler handler =
         settings.isStream()
             ? new StreamHandler(words.get(0), words, exec, provisions, new NoGuard(), sink)

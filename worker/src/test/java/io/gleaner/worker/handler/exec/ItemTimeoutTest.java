@@ -8,6 +8,7 @@ import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.OutsideSignals;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ProcessGuard;

@@ -10,6 +10,7 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.MemoryByteStreams;
 import io.gleaner.worker.handler.AttemptStreams;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
 import java.nio.file.Files;

@@ -19,6 +19,8 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.StderrSink;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.handler.posix.NoGuard;
@@ -220,7 +222,7 @@ class StoppedAttemptTest {
   void aCommandThatHasExitedKeepsItsResultAlthoughTheWorkerHasYetToNotice() throws IOException {
     CompletableFuture<String> pid = new CompletableFuture<>();
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
-    ItemStderr.Sink blocking =
+    StderrSink blocking =
         (assignment, line) -> {
           pid.complete(line);
           var _ = resume.join();
@@ -307,7 +309,7 @@ class StoppedAttemptTest {
     return command(script, files, (assignment, line) -> {});
   }
 
-  private Handler command(String script, @Nullable OutputFiles files, ItemStderr.Sink stderr) {
+  private Handler command(String script, @Nullable OutputFiles files, StderrSink stderr) {
     CommandLine line = CommandLine.resolve(words("sh", "-c", SHELL + script, "sh"), false, false);
     return new CommandHandler(
         line, settings, Provisions.none(), files, new NoGuard(), stderr, false);

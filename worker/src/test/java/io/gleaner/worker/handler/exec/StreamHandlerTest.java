@@ -9,6 +9,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.worker.handler.output.ExecSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.NoGuard;
 import io.gleaner.worker.handler.posix.ProcessGuard;

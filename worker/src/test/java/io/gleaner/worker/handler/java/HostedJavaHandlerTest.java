@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.java;
 
-import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.classpath.HandlerClassPath;
+import io.gleaner.worker.handler.output.ExecSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

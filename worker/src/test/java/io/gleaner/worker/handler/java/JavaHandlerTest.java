@@ -13,7 +13,8 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
-import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.classpath.HandlerClassPath;
+import io.gleaner.worker.handler.output.ExecSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -308,7 +309,9 @@ class JavaHandlerTest {
 
   JavaHandler open(
       Path classes, @Nullable String name, ExecSettings settings, Consumer<String> unstoppable) {
-    return JavaHandler.load(List.of(classes), name, settings, unstoppable, null, () -> 0);
+    HandlerClassPath classPath = HandlerClassPath.open(List.of(classes));
+    return JavaHandler.owning(
+        classPath.find(name), classPath.loader(), settings, unstoppable, null, () -> 0);
   }
 
   private static AttemptOutcome run(JavaHandler handler, String item) throws Exception {

@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.cli.context;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.notation.JobName;
-import io.gleaner.settings.ServerOptions;
+import io.gleaner.options.ServerOptions;
+import io.gleaner.statefolder.StateFolder;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;

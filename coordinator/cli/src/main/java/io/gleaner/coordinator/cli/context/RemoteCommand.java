@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.context;
 
 import io.gleaner.coordinator.control.RunElsewhereException;
-import io.gleaner.coordinator.job.session.LastProgress;
+import io.gleaner.coordinator.job.files.LastProgress;
 import io.gleaner.coordinator.owner.Owner;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.process.Executables;
-import io.gleaner.process.ThisHost;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

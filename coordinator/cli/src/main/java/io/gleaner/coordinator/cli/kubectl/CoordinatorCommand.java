@@ -1,13 +1,12 @@
 package io.gleaner.coordinator.cli.kubectl;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.PageOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.loop.CoordinatorService;
 import io.gleaner.coordinator.service.loop.WorkQueueContext;
@@ -17,8 +16,9 @@ import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.progress.JobMetrics;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.metrics.MetricsServer;
-import io.gleaner.process.ThisHost;
-import io.gleaner.settings.MetricsOptions;
+import io.gleaner.options.MetricsOptions;
+import io.gleaner.platform.ThisHost;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;

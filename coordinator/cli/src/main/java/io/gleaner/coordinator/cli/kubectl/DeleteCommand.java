@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.kubectl;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -24,6 +22,8 @@ import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

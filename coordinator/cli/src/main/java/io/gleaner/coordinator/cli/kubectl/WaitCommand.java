@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.kubectl;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
@@ -14,6 +13,7 @@ import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.service.client.NamespaceRules;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.client.WaitCondition;

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.cli.manage;
 
-import io.gleaner.coordinator.backend.WorkerPool;
-import io.gleaner.coordinator.backend.WorkersElsewhere;
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
@@ -15,9 +14,10 @@ import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.standstill.StandstillWatch;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli.manage;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.DeadHost;
 import io.gleaner.coordinator.control.JobAttachment;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.notation.JobName;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

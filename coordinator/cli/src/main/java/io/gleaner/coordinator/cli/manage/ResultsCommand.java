@@ -11,7 +11,7 @@ import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.store.AbsentOutputFiles;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;

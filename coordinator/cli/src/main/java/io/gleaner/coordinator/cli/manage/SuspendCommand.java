@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Caller;
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.coordinator.submitted.ServerProbe;
 import io.gleaner.coordinator.submitted.SharedServers;

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.monitor;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.PageOptions;
@@ -10,7 +9,8 @@ import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.notation.JobName;
-import io.gleaner.settings.MetricsOptions;
+import io.gleaner.options.MetricsOptions;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

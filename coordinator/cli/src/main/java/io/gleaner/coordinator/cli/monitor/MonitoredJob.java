@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.monitor;
 
-import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.watch.page.PageSource;

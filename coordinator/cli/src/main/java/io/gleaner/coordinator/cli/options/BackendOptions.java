@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import io.gleaner.coordinator.input.TableRule;
 import io.gleaner.coordinator.input.Trim;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.settings.Converters;
+import io.gleaner.options.Converters;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

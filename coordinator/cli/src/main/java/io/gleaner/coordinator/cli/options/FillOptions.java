@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
-import io.gleaner.settings.MetricsOptions;
+import io.gleaner.options.MetricsOptions;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.MessageList;
@@ -19,8 +18,8 @@ import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.input.ValueSource;
 import io.gleaner.coordinator.items.order.Weigher;
-import io.gleaner.coordinator.job.description.StartOrder;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.coordinator.revision.OutputClashes;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
@@ -32,6 +31,7 @@ import io.gleaner.ledger.InputRule;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemNeeds;
+import io.gleaner.statefolder.StateFolder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.job.description.JobPolicy;
+import io.gleaner.coordinator.job.policy.JobPolicy;
 import io.gleaner.coordinator.lifecycle.Halt;
+import io.gleaner.options.SettingOptions;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.Setting.Applier;
-import io.gleaner.settings.SettingOptions;
 import io.gleaner.settings.SettingsCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

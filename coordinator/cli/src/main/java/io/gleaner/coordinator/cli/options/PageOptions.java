@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Authority;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

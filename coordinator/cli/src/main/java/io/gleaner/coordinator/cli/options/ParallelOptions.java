@@ -8,9 +8,9 @@ import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 
 import io.gleaner.coordinator.lifecycle.Halt;
 import io.gleaner.notation.Quantities;
+import io.gleaner.options.ParallelTimeout;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.TextTemplate;
-import io.gleaner.settings.ParallelTimeout;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import java.math.BigDecimal;

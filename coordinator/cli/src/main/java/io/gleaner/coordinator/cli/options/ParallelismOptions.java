@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.settings.HandlerSettings;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.JobValues;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.input.Until;
 import io.gleaner.coordinator.messages.MessageSource;
-import io.gleaner.coordinator.messages.Until;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.control.ResultReader;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.results.output.ResultBackups;

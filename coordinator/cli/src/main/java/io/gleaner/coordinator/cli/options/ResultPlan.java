@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;

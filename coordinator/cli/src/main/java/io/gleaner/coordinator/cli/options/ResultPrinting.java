@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
 import io.gleaner.coordinator.results.output.Decoration;
@@ -13,12 +11,14 @@ import io.gleaner.coordinator.results.output.PrintedResults;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.terminal.Terminal;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.File;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

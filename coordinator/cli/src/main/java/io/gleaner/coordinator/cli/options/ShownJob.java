@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;

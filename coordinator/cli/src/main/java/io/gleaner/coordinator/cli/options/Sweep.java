@@ -6,7 +6,7 @@ import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.ValueSource;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.item.Bytes;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

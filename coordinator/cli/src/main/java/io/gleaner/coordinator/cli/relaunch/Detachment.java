@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.relaunch;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
@@ -10,12 +10,12 @@ import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.File;
 import java.io.FilterInputStream;
 import java.io.IOException;

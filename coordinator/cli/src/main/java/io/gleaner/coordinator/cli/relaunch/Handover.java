@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.relaunch;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.relaunch;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package io.gleaner.coordinator.cli.relaunch;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.control.StoredRun;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.statefolder.StateFolder;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.WorkerReport;
 import java.time.Duration;

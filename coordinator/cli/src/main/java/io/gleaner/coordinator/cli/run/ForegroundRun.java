@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
@@ -8,13 +9,12 @@ import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Terminal;

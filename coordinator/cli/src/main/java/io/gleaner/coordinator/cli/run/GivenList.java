@@ -14,7 +14,7 @@ import io.gleaner.coordinator.control.Rerun;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.notation.JobName;
 import java.nio.file.Path;

@@ -1,10 +1,9 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.command.CommandReading;
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.NoWorkersLeftException;
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.leftovers.RemoteLeftovers;
+import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.backend.Backends;
 import io.gleaner.coordinator.cli.backend.local.LocalOptions;
 import io.gleaner.coordinator.cli.context.CliContext;
@@ -31,14 +30,14 @@ import io.gleaner.coordinator.control.StoredInputRules;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.session.ChoiceNeededException;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.ChoiceNeededException;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
+import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
-import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.transfer.FileSender;
@@ -47,9 +46,10 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.notation.JobName;
+import io.gleaner.options.SettingOptions;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
-import io.gleaner.settings.SettingOptions;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -326,7 +326,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     }
     try {
       if (Ownership.elsewhere(folder(twin)).isEmpty()
-          && !Leftovers.in(folder(twin), context.env()).isEmpty()) {
+          && !RemoteLeftovers.in(folder(twin), context.env()).isEmpty()) {
         locator().attach(twin, "run", it -> it.stopLeftovers("the same command runs as a new Job"));
       }
     } catch (GleanerException e) {

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.manage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -2,12 +2,10 @@ package io.gleaner.coordinator.cli.manage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.results.output.Results;
@@ -17,6 +15,8 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

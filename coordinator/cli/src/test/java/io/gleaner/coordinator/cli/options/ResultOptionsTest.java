@@ -3,15 +3,15 @@ package io.gleaner.coordinator.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.backend.bundle;
 
 import io.gleaner.disk.FileErrors;
-import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -22,8 +21,6 @@ import java.util.zip.ZipException;
 
 /** The jars and class folders of the worker program, packed for another machine. */
 public final class ProgramBundle {
-  /** The class that starts a worker. */
-  public static final String WORKER_MAIN = "io.gleaner.worker.cli.WorkerMain";
 
   /** The name in the bundle of each class path entry, in the order of the class path. */
   private final Map<Path, String> names = new LinkedHashMap<>();
@@ -43,20 +40,6 @@ public final class ProgramBundle {
    */
   public static ProgramBundle of(List<Path> classPath) {
     return new ProgramBundle(classPath);
-  }
-
-  /** Returns the worker's jar in an installation. Its manifest names the rest of the class path. */
-  public static Path workerJar(Path home) {
-    String[] jars =
-        home.resolve("lib")
-            .toFile()
-            .list((lib, name) -> name.matches("gleaner-worker-[0-9].*\\.jar"));
-    if (jars == null || jars.length == 0) {
-      throw GleanerException.configuration(
-          "'%s' is not a whole distribution: lib/gleaner-worker-*.jar is missing. Install it again."
-              .formatted(home));
-    }
-    return home.resolve("lib").resolve(jars[0]);
   }
 
   /** Returns the files to unpack. */

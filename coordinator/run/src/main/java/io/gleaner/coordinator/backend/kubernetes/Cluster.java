@@ -2,7 +2,7 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;

@@ -2,10 +2,10 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import io.gleaner.options.HiddenAssignments;
+import io.gleaner.platform.ExpectedVariables;
 import io.gleaner.process.CallerEnvironment;
-import io.gleaner.process.ExpectedVariables;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.settings.HiddenAssignments;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Setting.Applier;

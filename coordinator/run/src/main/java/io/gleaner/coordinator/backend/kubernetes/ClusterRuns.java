@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.notation.JobName;
 
 /**

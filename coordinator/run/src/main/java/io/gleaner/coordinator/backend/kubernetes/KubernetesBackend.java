@@ -2,10 +2,10 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.sources.Surroundings;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;

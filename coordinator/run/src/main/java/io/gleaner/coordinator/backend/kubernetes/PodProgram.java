@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
-import io.gleaner.coordinator.backend.bundle.ProgramBundle;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.process.Executables;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ public record PodProgram(
   public static PodProgram ofInstallation(Map<String, String> env, boolean javaHandler) {
     Path home = Path.of(env.getOrDefault(Executables.HOME_VARIABLE, ""));
     return new PodProgram(
-        () -> List.of(ProgramBundle.workerJar(home)),
+        () -> List.of(WorkerProgram.jarIn(home)),
         List.of(JAVA_OPTIONS.strip().split("\\s+")),
         new JavaRuntime(env, /* allModules= */ javaHandler),
         /* handler= */ null);

@@ -1,14 +1,16 @@
 package io.gleaner.coordinator.backend.local;
 
-import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.ReconciledPool;
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.ProcessLauncher;
+import io.gleaner.coordinator.launch.ReconciledPool;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerOrder;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.statefolder.StateEntry;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,7 +45,7 @@ public record LocalBackend(
                     job.endpoints(),
                     slots.workerOptions(description.handler()),
                     command)
-                .besideRun(job.files()),
+                .besideRun(job.files().attempts(), job.files().folder().localWorkers()),
         plan,
         backoffLimit,
         listener.notices());

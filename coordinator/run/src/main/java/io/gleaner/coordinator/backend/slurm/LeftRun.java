@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.backend.slurm;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.slurm.command.BatchQueue;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
+import io.gleaner.coordinator.batch.SlurmCommands;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

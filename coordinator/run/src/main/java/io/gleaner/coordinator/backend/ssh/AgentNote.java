@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

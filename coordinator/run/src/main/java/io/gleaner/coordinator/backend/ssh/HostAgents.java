@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.ssh;
 
-import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
+import io.gleaner.coordinator.launch.WorkerListener;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

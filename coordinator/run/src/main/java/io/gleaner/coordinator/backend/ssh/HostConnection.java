@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.util.Map;

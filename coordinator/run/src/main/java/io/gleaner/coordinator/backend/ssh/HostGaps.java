@@ -5,7 +5,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
-import io.gleaner.process.ExpectedVariables;
+import io.gleaner.platform.ExpectedVariables;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

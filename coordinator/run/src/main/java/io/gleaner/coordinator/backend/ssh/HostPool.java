@@ -1,16 +1,16 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
-import io.gleaner.coordinator.backend.Leftover;
-import io.gleaner.coordinator.backend.NoWorkersLeftException;
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Down;
 import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Starting;
 import io.gleaner.coordinator.backend.ssh.HostConnector.State;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.launch.Leftover;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;

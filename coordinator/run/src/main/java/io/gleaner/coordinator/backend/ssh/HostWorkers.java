@@ -2,12 +2,12 @@ package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.agent.WorkerProtocol;
-import io.gleaner.coordinator.backend.ReportedSize;
-import io.gleaner.coordinator.backend.SlotRange;
-import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
 import io.gleaner.coordinator.backend.ssh.HostConnector.State;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
+import io.gleaner.coordinator.launch.ReportedSize;
+import io.gleaner.coordinator.launch.SlotRange;
+import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;

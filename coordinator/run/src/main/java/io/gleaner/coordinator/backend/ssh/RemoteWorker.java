@@ -3,7 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import io.gleaner.agent.Channel;
 import io.gleaner.agent.WorkerProtocol;
 import io.gleaner.agent.WorkerProtocol.Report;
-import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.launch.StartedWorker;
 import io.gleaner.failure.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.agent.HostCapacity;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.backend.ssh;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
+import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.statefolder.StateFolder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

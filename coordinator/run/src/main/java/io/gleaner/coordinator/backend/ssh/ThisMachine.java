@@ -2,8 +2,8 @@ package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,7 +37,7 @@ final class ThisMachine implements HostConnection {
 
   @Override
   public WorkerOrder adapt(WorkerOrder order) {
-    return order.besideRun(job.files());
+    return order.besideRun(job.files().attempts(), job.files().folder().localWorkers());
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.launch.StartedWorker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;

@@ -9,9 +9,7 @@ import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.items.fill.LostItemsCheck.Audit;
-import io.gleaner.coordinator.items.order.SortedItems;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
@@ -67,7 +65,7 @@ public final class Filler {
   private final ItemSource input;
 
   /** Null if the input can be read only once, so that a pass which fails cannot be repeated. */
-  private final @Nullable JobFiles files;
+  private final @Nullable FillRecords files;
 
   private final Supplier<ItemPublisher> messages;
   private final RetryLoop retry;
@@ -118,7 +116,7 @@ public final class Filler {
       JobSession session,
       QueueAccess queue,
       ItemSource input,
-      JobFiles files,
+      FillRecords files,
       StopToken stopToken,
       Notices notices) {
     this(
@@ -154,14 +152,14 @@ public final class Filler {
       JobSession session,
       QueueAccess queue,
       ItemSource input,
-      @Nullable JobFiles files,
+      @Nullable FillRecords files,
       Supplier<ItemPublisher> messages,
       RetryLoop retry) {
     this.session = session;
     this.queue = queue;
     this.input =
         JobParameters.order(session.spec())
-            .<ItemSource>map(order -> new SortedItems(input, order, Objects.requireNonNull(files)))
+            .<ItemSource>map(order -> Objects.requireNonNull(files).sorted(input, order))
             .orElse(input);
     this.files = files;
     this.messages = messages;
@@ -245,7 +243,7 @@ public final class Filler {
     // Check before publishing anything, so that a wrong input changes nothing.
     requireSameInput();
     itemKind.ifPresent(columns::begin);
-    if (input instanceof SortedItems sorted) {
+    if (input instanceof SortableItems sorted) {
       sort(sorted);
     }
     planned.ifPresent(this::markWholeList);
@@ -305,12 +303,9 @@ public final class Filler {
     checked = item.number();
   }
 
-  private void sort(SortedItems sorted) {
+  private void sort(SortableItems sorted) {
     // The file of an item that is kept may have been deleted since it ran.
-    long accepted =
-        Math.max(
-            mark.items(),
-            files().earlier().rewritten() == null ? 0 : files().earlier().standing().length());
+    long accepted = Math.max(mark.items(), files().keptItems());
     HighWaterMark all = sorted.sort(accepted, retry.stopToken(), this::count);
     checked = -1;
     markWholeList(all);
@@ -330,7 +325,7 @@ public final class Filler {
   }
 
   private boolean knowsListInAdvance() {
-    return input instanceof SortedItems || planned.isPresent();
+    return input instanceof SortableItems || planned.isPresent();
   }
 
   /** Ensures that the queue exists and holds every unfinished item below the high-water mark. */
@@ -610,7 +605,7 @@ public final class Filler {
     }
   }
 
-  private JobFiles files() {
+  private FillRecords files() {
     return Objects.requireNonNull(files, "this filler reads its input only once");
   }
 

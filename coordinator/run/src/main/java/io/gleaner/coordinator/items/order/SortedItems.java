@@ -5,8 +5,9 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.job.description.StartOrder;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.items.fill.SortableItems;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** An input whose items start in descending order of their weights. It does not close the input. */
-public final class SortedItems implements ItemSource {
+public final class SortedItems implements SortableItems {
   private final ItemSource input;
   private final StartOrder order;
   private final JobFiles files;
@@ -28,14 +29,7 @@ public final class SortedItems implements ItemSource {
     this.files = files;
   }
 
-  /**
-   * Reads the whole input and stores its order, unless the order of these items is stored already.
-   * Returns the input's length and checksum, or throws a configuration error if an item has no
-   * weight.
-   *
-   * @param accepted how many items the Job has already; their files need not exist any more
-   * @param seen receives each item as it is read
-   */
+  @Override
   public HighWaterMark sort(long accepted, StopToken stop, Consumer<WorkItem> seen) {
     HighWaterMark all = storedForInput(stop).orElseGet(() -> write(accepted, stop, seen));
     sorted = true;

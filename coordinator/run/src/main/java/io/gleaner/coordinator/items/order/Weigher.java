@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.items.order;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileTree;
 import io.gleaner.disk.RawPath;

@@ -2,6 +2,9 @@ package io.gleaner.coordinator.job.description;
 
 import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.job.policy.JobParameters;
+import io.gleaner.coordinator.job.policy.JobPolicy;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.LedgerParameters;

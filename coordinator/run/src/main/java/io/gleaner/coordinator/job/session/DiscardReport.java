@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.ledger.DiscardedWork;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.report.ReleasedTexts;

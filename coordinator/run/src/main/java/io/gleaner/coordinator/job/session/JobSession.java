@@ -1,9 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.owner.FolderInUseException;
-import io.gleaner.coordinator.owner.StateLock;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -25,7 +22,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -355,30 +352,14 @@ public final class JobSession implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Becomes the Job's leader in order to collect its results. A restart of Redis ends all
-   * leadership, so if another process still has the state folder or the result log, this one lets
-   * it become the leader again and waits for it.
-   */
-  public void lead(JobFiles files) {
-    do {
-      lead();
-      StateLock.evictSilentOwner(files.folder(), calls.retry().stopToken(), notices());
-    } while ((!tryToReserve(files.folder()) || files.resultsAreInUse()) && leadership.giveWay());
-    leadership.reserve(files.folder());
+  /** Steps down for a moment, and returns whether another process has taken the lead meanwhile. */
+  public boolean giveWay() {
+    return leadership.giveWay();
   }
 
-  /**
-   * Keeps other nodes from writing to a state folder until the session is closed. Returns false if
-   * one of them owns it.
-   */
-  public boolean tryToReserve(StateFolder folder) {
-    try {
-      leadership.reserve(folder);
-      return true;
-    } catch (FolderInUseException e) {
-      return false;
-    }
+  /** Releases a lock just before this session gives up the lead for good. */
+  public void releaseOnClose(Runnable lock) {
+    leadership.releaseOnClose(lock);
   }
 
   /**

@@ -1,12 +1,8 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.config.FolderFence;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.owner.FolderInUseException;
-import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerReading;
@@ -16,7 +12,6 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Manages this process's role as the leader of a Job, its only active coordinator. Leadership is
@@ -35,7 +30,7 @@ final class Leadership implements AutoCloseable {
   private final AtomicLong token = new AtomicLong();
   private boolean renewing;
   private volatile boolean waited;
-  private final AtomicReference<@Nullable StateLock> folderLock = new AtomicReference<>();
+  private final AtomicReference<Runnable> unlock = new AtomicReference<>(() -> {});
 
   Leadership(LedgerCalls calls, String job, String holder) {
     this.calls = calls;
@@ -149,22 +144,8 @@ final class Leadership implements AutoCloseable {
     return calls.read(LedgerReading::summary).filter(it -> !it.leader().isEmpty()).isPresent();
   }
 
-  /**
-   * Keeps other nodes from writing to a state folder until this is closed. Nothing is needed if a
-   * process of this machine owns it, because the file locks then decide who writes.
-   *
-   * @throws FolderInUseException if a process on another node owns the folder
-   */
-  void reserve(StateFolder folder) {
-    if (folder.exists() && !FolderFence.isInstalled(folder)) {
-      try {
-        folderLock.set(StateLock.take(folder));
-      } catch (FolderInUseException e) {
-        if (e.elsewhere().isPresent()) {
-          throw e;
-        }
-      }
-    }
+  void releaseOnClose(Runnable lock) {
+    unlock.set(lock);
   }
 
   /**
@@ -173,8 +154,9 @@ final class Leadership implements AutoCloseable {
    */
   @Override
   public synchronized void close() {
-    try (StateLock reserved = folderLock.getAndSet(null)) {
+    try {
       closed.request();
+      unlock.getAndSet(() -> {}).run();
     } finally {
       stepDown();
     }

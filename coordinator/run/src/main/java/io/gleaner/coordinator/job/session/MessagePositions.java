@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import java.util.Arrays;

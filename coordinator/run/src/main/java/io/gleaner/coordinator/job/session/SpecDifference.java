@@ -4,7 +4,7 @@ import static io.gleaner.ledger.LedgerParameters.COUNTS;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;

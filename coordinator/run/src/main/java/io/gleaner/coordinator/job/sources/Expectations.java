@@ -2,10 +2,10 @@ package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.command.Code;
 import io.gleaner.command.CommandReading;
-import io.gleaner.command.IncidentalVariables;
 import io.gleaner.command.SystemFolder;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.settings.IncidentalVariables;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.command.CommandReading;
-import io.gleaner.command.IncidentalVariables;
 import io.gleaner.command.NamedFile;
 import io.gleaner.command.NamedFile.Kind;
 import io.gleaner.command.SystemFolder;
 import io.gleaner.item.Digests;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.IncidentalVariables;
 import io.gleaner.settings.PythonHandler;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.job.sources;
 
-import io.gleaner.command.IncidentalVariables;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.disk.FileDigests;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Digests;
+import io.gleaner.settings.IncidentalVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

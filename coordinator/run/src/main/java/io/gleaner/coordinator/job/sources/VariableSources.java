@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.command.CommandReading;
-import io.gleaner.command.IncidentalVariables;
 import io.gleaner.item.Digests;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.settings.ArrayIndex;
+import io.gleaner.settings.IncidentalVariables;
 import io.gleaner.settings.ItemSetup;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.job.upgrade;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FrameReader.Frame;
@@ -14,6 +12,8 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

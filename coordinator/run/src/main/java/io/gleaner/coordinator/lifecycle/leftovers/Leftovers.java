@@ -1,13 +1,10 @@
 package io.gleaner.coordinator.lifecycle.leftovers;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.Leftover;
-import io.gleaner.coordinator.backend.slurm.LeftRun;
-import io.gleaner.coordinator.backend.ssh.SshLeftover;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.launch.Leftover;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -15,7 +12,6 @@ import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -28,14 +24,6 @@ import java.util.stream.Stream;
  */
 public record Leftovers(List<Leftover> all) {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
-
-  /** Reads the notes of all backends. */
-  public static Leftovers in(StateFolder folder, Map<String, String> env) {
-    List<Leftover> all = new ArrayList<>();
-    all.addAll(SshLeftover.in(folder, env));
-    all.addAll(LeftRun.workersIn(folder, env));
-    return new Leftovers(all);
-  }
 
   public boolean isEmpty() {
     return all.isEmpty();

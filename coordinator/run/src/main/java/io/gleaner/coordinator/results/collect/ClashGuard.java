@@ -2,7 +2,7 @@ package io.gleaner.coordinator.results.collect;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.OutputOwners;
 import io.gleaner.coordinator.results.output.OutputRules;

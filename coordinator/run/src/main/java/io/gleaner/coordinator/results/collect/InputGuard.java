@@ -11,7 +11,7 @@ import io.gleaner.coordinator.results.output.OutputRecords;
 import io.gleaner.coordinator.results.output.PathKeys;
 import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;

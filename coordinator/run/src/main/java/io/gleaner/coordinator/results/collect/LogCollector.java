@@ -2,7 +2,7 @@ package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.itemlog.LogCopier;
 import java.nio.file.Files;

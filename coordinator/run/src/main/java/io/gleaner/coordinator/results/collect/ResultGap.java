@@ -2,7 +2,7 @@ package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.store.OutputFolder;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
 import io.gleaner.notation.JobName;

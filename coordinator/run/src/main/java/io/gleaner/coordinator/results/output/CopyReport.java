@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.failure.Notices;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.itemlog.LogFolder;

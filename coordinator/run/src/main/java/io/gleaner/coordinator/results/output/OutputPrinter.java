@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.coordinator.results.output.OutputPlace.Shown;
-import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;

@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.config.OutputFolders;
-import io.gleaner.config.StateEntry;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.PlanNote;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.PlanNote;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.Notices;
 import io.gleaner.settings.ItemInputs;
+import io.gleaner.statefolder.OutputFolders;
+import io.gleaner.statefolder.StateEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.config.OutputFolders;
 import io.gleaner.item.WorkItem;
+import io.gleaner.statefolder.OutputFolders;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultContent;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.DiskSpace;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.coordinator.store.EarlierResults;
-import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;

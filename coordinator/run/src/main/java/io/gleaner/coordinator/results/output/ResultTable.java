@@ -7,7 +7,7 @@ import de.siegmar.fastcsv.writer.LineDelimiter;
 import io.gleaner.coordinator.store.ItemOffsets;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.DraftFile;

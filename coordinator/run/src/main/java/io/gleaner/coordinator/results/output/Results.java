@@ -1,14 +1,15 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.FolderLead;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.output.ResultOutput;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.place.PlaceRecorder;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.ItemNames;
@@ -323,7 +324,7 @@ public final class Results implements AutoCloseable {
       return true;
     }
     return log.file().equals(files.results())
-        ? session.tryToReserve(files.folder())
+        ? new FolderLead(session).tryToReserve(files.folder())
         : Ownership.elsewhere(files.folder()).isEmpty();
   }
 

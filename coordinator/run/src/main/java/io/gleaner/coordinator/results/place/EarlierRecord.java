@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.results.place;
 
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.UpdateElsewhere;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.UpdateElsewhere;
 import io.gleaner.coordinator.store.EarlierResults;
 import java.util.Optional;
 

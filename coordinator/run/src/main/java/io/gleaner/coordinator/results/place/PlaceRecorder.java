@@ -2,7 +2,7 @@ package io.gleaner.coordinator.results.place;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.store.EarlierResults;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

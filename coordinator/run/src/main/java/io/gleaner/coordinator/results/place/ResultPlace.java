@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.results.place;
 
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
-import io.gleaner.process.ThisHost;
+import io.gleaner.platform.ThisHost;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

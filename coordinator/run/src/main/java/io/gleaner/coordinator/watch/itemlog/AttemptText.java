@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.itemlog;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.TerminalText;

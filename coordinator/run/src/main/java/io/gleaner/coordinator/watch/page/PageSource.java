@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.watch.page;
 
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.ledger.JobSummary;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.FailureCause;
 import io.gleaner.coordinator.watch.statistics.FailureGroups;
 import io.gleaner.coordinator.watch.statistics.FailureGroups.Group;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.plan.ListCounts;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.TerminalText;
 import io.gleaner.ledger.JobSummary;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.UsageHistory;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Item;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Usage;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.ItemNames;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import java.util.Collections;

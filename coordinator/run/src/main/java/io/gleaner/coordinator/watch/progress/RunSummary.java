@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.List;

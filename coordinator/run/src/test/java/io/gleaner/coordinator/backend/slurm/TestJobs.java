@@ -4,7 +4,7 @@ import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.description.JobPolicy;
+import io.gleaner.coordinator.job.policy.JobPolicy;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.StandInProgram;
 import io.gleaner.settings.HandlerSettings;

@@ -3,12 +3,12 @@ package io.gleaner.coordinator.items.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;

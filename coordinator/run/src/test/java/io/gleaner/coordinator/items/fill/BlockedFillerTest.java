@@ -2,12 +2,13 @@ package io.gleaner.coordinator.items.fill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.items.order.FolderRecords;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.lifecycle.ItemFlow;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.RunEnd;
@@ -48,7 +49,7 @@ class BlockedFillerTest {
               session,
               access,
               MemoryServers.input(5),
-              stage.files,
+              new FolderRecords(stage.files),
               stop,
               Notices.to(stage.notices::add));
       PollingLoop loop =
@@ -91,7 +92,7 @@ class BlockedFillerTest {
               session,
               access,
               MemoryServers.input(5),
-              stage.files,
+              new FolderRecords(stage.files),
               stop,
               Notices.to(stage.notices::add));
       Thread filling = Background.run("filler", () -> filler.fill(true), error -> {});

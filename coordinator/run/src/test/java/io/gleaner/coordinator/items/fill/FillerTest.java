@@ -11,6 +11,7 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemCut;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.items.order.FolderRecords;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -343,7 +344,7 @@ class FillerTest {
               session,
               late,
               MemoryServers.input(4_500),
-              stage.files,
+              new FolderRecords(stage.files),
               pacing,
               Notices.to(stage.notices::add));
       filler.whenMarked(marks::add);

@@ -3,17 +3,18 @@ package io.gleaner.coordinator.items.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.items.order.FolderRecords;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.files.PlanNote;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
-import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -71,7 +72,7 @@ class RefreshedFillTest {
               session,
               new QueueAccess(servers.queue.admin(), servers.queue::publisher),
               input,
-              files("new").takeOver(),
+              new FolderRecords(files("new").takeOver()),
               servers.stopToken(),
               Notices.to(servers.notices::add));
       filler.whenDeclared(() -> filledAtStart.add(session.summary().filled()));

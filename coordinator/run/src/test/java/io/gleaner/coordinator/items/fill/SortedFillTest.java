@@ -3,13 +3,13 @@ package io.gleaner.coordinator.items.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.job.description.JobPolicy;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.items.order.FolderRecords;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.JobPolicy;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -22,6 +22,7 @@ import io.gleaner.queue.ItemPublisher;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +172,13 @@ class SortedFillTest {
           new QueueAccess(servers.queue.admin(), (uid, awaitsRoom) -> new Recorder());
       ItemSource input = MemoryServers.input(Stream.of(items).map(Bytes::utf8).toList());
       Filler filler =
-          new Filler(session, queue, input, files(), stop, Notices.to(servers.notices::add));
+          new Filler(
+              session,
+              queue,
+              input,
+              new FolderRecords(files()),
+              stop,
+              Notices.to(servers.notices::add));
       filler.whenDeclared(() -> declared.accept(filler));
       filler.fill(true);
     }

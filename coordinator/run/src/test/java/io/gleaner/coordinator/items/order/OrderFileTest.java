@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

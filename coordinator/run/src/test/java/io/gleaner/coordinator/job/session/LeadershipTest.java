@@ -3,10 +3,12 @@ package io.gleaner.coordinator.job.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.files.FolderLead;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +37,7 @@ class LeadershipTest {
                   }));
       stage.onPause = () -> meanwhile.remove().run();
 
-      standby.lead(files);
+      new FolderLead(standby).take(files);
 
       assertThat(stage.notices).singleElement().asString().contains("in use by first");
       assertThat(standby.summary().leader()).isEqualTo("standby");
@@ -48,7 +50,7 @@ class LeadershipTest {
     try (JobSession standby = stage.open("standby")) {
       JobFiles files = new JobFiles(new StateFolder(MemoryServers.JOB, folder), standby.uid());
       try (Results frozen = Results.open(files, files.results())) {
-        standby.lead(files);
+        new FolderLead(standby).take(files);
         assertThatThrownBy(() -> Results.open(files, files.results()))
             .hasMessageContaining("in use by another run");
       }

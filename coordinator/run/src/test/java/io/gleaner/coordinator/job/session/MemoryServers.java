@@ -1,10 +1,11 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.items.order.FolderRecords;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -13,6 +14,7 @@ import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.ledger.Specs;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.MemoryQueue;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +81,8 @@ public final class MemoryServers {
 
   /** One that goes on as long as that says. */
   public Filler filler(JobSession session, ItemSource input, StopToken stopToken) {
-    return new Filler(session, access(), input, files, stopToken, Notices.to(notices::add));
+    return new Filler(
+        session, access(), input, new FolderRecords(files), stopToken, Notices.to(notices::add));
   }
 
   public static ItemSource input(int count) {

@@ -2,9 +2,10 @@ package io.gleaner.coordinator.job.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.results.output.OutputPlace;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

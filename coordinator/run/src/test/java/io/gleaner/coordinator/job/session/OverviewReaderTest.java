@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
@@ -30,6 +30,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.statefolder.StateFolder;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;

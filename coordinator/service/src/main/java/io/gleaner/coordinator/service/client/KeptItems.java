@@ -1,14 +1,12 @@
 package io.gleaner.coordinator.service.client;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.order.SortedItems;
-import io.gleaner.coordinator.job.description.StartOrder;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.job.policy.StartOrder;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
@@ -16,6 +14,8 @@ import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

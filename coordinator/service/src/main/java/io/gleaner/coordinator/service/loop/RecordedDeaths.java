@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.service.loop;
 
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.controller.job.JobStatus;
 import io.gleaner.coordinator.controller.job.ObservedWorker;
 import io.gleaner.coordinator.controller.job.ObservedWorker.WorkerPhase;
 import io.gleaner.coordinator.controller.job.WorkQueueFailures;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.lifecycle.ExcusedDeaths;
 import io.gleaner.coordinator.lifecycle.WorkerDeath;
 import io.gleaner.coordinator.service.loop.RecordedWorkerPool.AppliedLedger;

@@ -1,12 +1,11 @@
 package io.gleaner.coordinator.service.loop;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.coordinator.backend.WorkerOrder;
-import io.gleaner.coordinator.backend.local.ProcessLauncher;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.launch.ProcessLauncher;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.objects.Mount;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
@@ -17,10 +16,11 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.notation.JobName;
+import io.gleaner.platform.RawArguments;
 import io.gleaner.process.CallerEnvironment;
-import io.gleaner.process.RawArguments;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.resources.ResourceLockFile;
+import io.gleaner.statefolder.StateEntry;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

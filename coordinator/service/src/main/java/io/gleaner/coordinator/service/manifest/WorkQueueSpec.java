@@ -23,7 +23,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.TableRule;
 import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.revision.OutputClashes;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;

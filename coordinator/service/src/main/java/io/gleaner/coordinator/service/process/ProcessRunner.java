@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.service.process;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.service.objects.ProgramRunner;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
@@ -15,6 +14,7 @@ import io.gleaner.process.Executables;
 import io.gleaner.process.LeftoverProcesses;
 import io.gleaner.process.OwnSession;
 import io.gleaner.process.ProcessStat;
+import io.gleaner.statefolder.StateFolder;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

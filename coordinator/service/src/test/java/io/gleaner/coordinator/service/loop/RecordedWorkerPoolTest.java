@@ -3,9 +3,9 @@ package io.gleaner.coordinator.service.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.controller.job.JobCondition;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.service.objects.Event;
 import io.gleaner.coordinator.service.objects.Json;
 import io.gleaner.coordinator.service.objects.Kind;

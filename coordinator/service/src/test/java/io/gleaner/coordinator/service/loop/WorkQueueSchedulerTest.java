@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.objects.Json;
 import io.gleaner.coordinator.service.objects.Kind;

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.MemoryLedger;
 import io.gleaner.ledger.MemoryLedgerServer;

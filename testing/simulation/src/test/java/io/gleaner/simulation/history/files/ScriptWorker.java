@@ -1,8 +1,8 @@
 package io.gleaner.simulation.history.files;
 
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Claim;
@@ -21,9 +21,9 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
-import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
+import io.gleaner.worker.handler.output.ExecSettings;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import io.gleaner.coordinator.backend.WorkerPool;
-import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
@@ -9,6 +7,8 @@ import io.gleaner.coordinator.concurrent.SteadyClock;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;

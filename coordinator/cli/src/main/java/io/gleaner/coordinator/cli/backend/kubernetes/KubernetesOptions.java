@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.backend.kubernetes;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
@@ -11,6 +10,7 @@ import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;

@@ -1,13 +1,8 @@
 package io.gleaner.coordinator.cli.backend.local;
 
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.local.LocalBackend;
-import io.gleaner.coordinator.backend.local.ProcessBudget;
-import io.gleaner.coordinator.backend.local.ResourceBudget;
-import io.gleaner.coordinator.backend.local.StartedWorker;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.cli.options.BackendOptions;
@@ -16,10 +11,15 @@ import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.inprocess.InProcessWorker;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.ProcessBudget;
+import io.gleaner.coordinator.launch.ResourceBudget;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.StartedWorker;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.Executables;
+import io.gleaner.process.LogLevels;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.worker.setup.WorkerRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +86,7 @@ public final class LocalOptions implements BackendOptions {
     return job ->
         (id, order, log) -> {
           Background.join(preloading, Duration.ZERO);
-          WorkerRun.leaveOutagesToRun();
+          LogLevels.leaveOutagesToRun();
           return InProcessWorker.of(job, handling, command).start(id, order, log);
         };
   }

@@ -1,8 +1,6 @@
 package io.gleaner.coordinator.cli.backend.slurm;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.backend.slurm.SlurmBackend;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
@@ -12,6 +10,8 @@ import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.resources.MemorySize;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,7 @@ package io.gleaner.coordinator.cli.backend.ssh;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.bundle.ProgramBundle;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.backend.ssh.SshBackend;
 import io.gleaner.coordinator.backend.ssh.SshHost;
 import io.gleaner.coordinator.backend.ssh.SshSettings;
@@ -15,6 +12,8 @@ import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.SlotPlan;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.coordinator.service.manifest.TextEncoding;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
@@ -147,7 +146,7 @@ public final class SshOptions implements BackendOptions {
       JobDescription job, SlotPlan plan, int backoffLimit, CommonOptions common) {
     Map<String, String> env = common.context.env();
     List<String> launch = new ArrayList<>(WorkerProgram.portableOptions(env));
-    launch.add(ProgramBundle.WORKER_MAIN);
+    launch.add(WorkerProgram.MAIN_CLASS);
     int minJava =
         job.handler().classpath() == null
             ? WorkerSoftware.GLEANER_MIN_JAVA

@@ -1,9 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
@@ -27,6 +24,9 @@ import io.gleaner.coordinator.backend.kubernetes.client.spec.ProgramDelivery;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import io.gleaner.jvm.PackagedFile;

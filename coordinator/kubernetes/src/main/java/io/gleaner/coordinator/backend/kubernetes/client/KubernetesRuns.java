@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
@@ -11,6 +9,8 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.Permissions;
 import io.gleaner.coordinator.backend.kubernetes.client.redis.RedisServer;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,12 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.backend.kubernetes.server;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer.Login;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

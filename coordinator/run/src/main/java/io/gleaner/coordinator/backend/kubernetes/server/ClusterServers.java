@@ -1,7 +1,5 @@
 package io.gleaner.coordinator.backend.kubernetes.server;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
@@ -27,6 +25,8 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateFolder;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;

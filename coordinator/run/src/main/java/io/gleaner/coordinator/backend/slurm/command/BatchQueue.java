@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.command;
 
+import io.gleaner.coordinator.batch.SlurmCommands;
+import io.gleaner.coordinator.batch.SlurmJob;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.command;
 
+import io.gleaner.coordinator.batch.SlurmCommands;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

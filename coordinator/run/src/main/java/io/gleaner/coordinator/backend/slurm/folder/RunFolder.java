@@ -2,11 +2,9 @@ package io.gleaner.coordinator.backend.slurm.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Authority;
@@ -14,7 +12,9 @@ import io.gleaner.endpoint.Endpoints;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.ledger.redis.UriFile;
-import io.gleaner.process.RawArguments;
+import io.gleaner.platform.RawArguments;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.slurm.folder;
 
-import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.launch.SlotRange;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

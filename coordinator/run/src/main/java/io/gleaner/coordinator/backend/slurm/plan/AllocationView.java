@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.plan;
 
-import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.item.Size;
 import java.time.Duration;
 import java.time.Instant;

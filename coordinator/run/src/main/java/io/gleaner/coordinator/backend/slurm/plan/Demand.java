@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.plan;
 
-import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.ledger.JobSummary;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.plan;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;

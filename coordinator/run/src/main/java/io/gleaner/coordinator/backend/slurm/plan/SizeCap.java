@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.slurm.plan;
 
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.batch.SizeLimit;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.backend.slurm.plan;
 
 import io.gleaner.coordinator.backend.sharing.SharePlanner;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
 import java.time.Instant;
 import java.util.Optional;

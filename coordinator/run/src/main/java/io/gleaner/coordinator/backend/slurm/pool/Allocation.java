@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.SlotRange;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.LogFollower;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.plan.AllocationView;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.batch.SlurmJob;
+import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.ExitCode;
 import java.util.Optional;
 import java.util.Set;

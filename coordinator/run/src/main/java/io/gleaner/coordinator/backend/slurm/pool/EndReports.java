@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
+import io.gleaner.coordinator.batch.SlurmJob;
+import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.ledger.JobSummary;
 import java.util.HashMap;
 import java.util.Map;

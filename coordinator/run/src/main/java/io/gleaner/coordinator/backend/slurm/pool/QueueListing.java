@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.coordinator.batch.SlurmJob;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.plan.SizeCap;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.config.StateEntry;
-import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.NoWorkersLeftException;
-import io.gleaner.coordinator.backend.slurm.command.BatchJob;
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
+import io.gleaner.coordinator.batch.BatchJob;
+import io.gleaner.coordinator.batch.SlurmCommands;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateEntry;
+import io.gleaner.statefolder.StateFolder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

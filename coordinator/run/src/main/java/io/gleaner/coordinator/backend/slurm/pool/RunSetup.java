@@ -1,10 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.config.EmbeddedRun;
-import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.slurm.folder.LogFollower;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
@@ -15,9 +11,13 @@ import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.gateway.TlsGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.statefolder.EmbeddedRun;
+import io.gleaner.statefolder.StateEntry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.NoWorkersLeftException;
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.plan.AllocationView;
 import io.gleaner.coordinator.backend.slurm.plan.Demand;
@@ -13,8 +8,13 @@ import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
-import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
+import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.reconnect.ExponentialBackoff;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.request;
 
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
+import io.gleaner.coordinator.batch.SizeLimit;
 import io.gleaner.item.Size;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.request;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
+import io.gleaner.coordinator.batch.SlurmCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.request;
 
-import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.launch.SlotRange;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.backend.slurm.scheduler;
 
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.batch.SizeLimit;
+import io.gleaner.coordinator.batch.SlurmJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,13 +2,13 @@ package io.gleaner.coordinator.backend.slurm.scheduler;
 
 import io.gleaner.coordinator.backend.slurm.command.BatchQueue;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.request.Resources;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.coordinator.batch.SizeLimit;
+import io.gleaner.coordinator.batch.SlurmCommands;
+import io.gleaner.coordinator.batch.SlurmJob;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;

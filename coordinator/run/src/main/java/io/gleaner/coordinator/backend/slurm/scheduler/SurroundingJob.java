@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.scheduler;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
 import io.gleaner.coordinator.backend.slurm.request.Resources;
+import io.gleaner.coordinator.batch.SlurmCommands;
 import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
-import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.slurm.TestJobs;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
-import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.gleaner.coordinator.backend.slurm.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
+import io.gleaner.coordinator.batch.SlurmCommands;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
-import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.coordinator.batch.SizeLimit;
+import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.backend.slurm.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
+import io.gleaner.coordinator.batch.SizeLimit;
 import io.gleaner.item.Size;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;

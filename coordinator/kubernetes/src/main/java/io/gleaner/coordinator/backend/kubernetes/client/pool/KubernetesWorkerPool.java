@@ -1,10 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
-import io.gleaner.coordinator.backend.WorkerEnd;
-import io.gleaner.coordinator.backend.WorkerListener;
-import io.gleaner.coordinator.backend.WorkerPool;
-import io.gleaner.coordinator.backend.WorkerPool.Status;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
@@ -13,6 +9,10 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobWatcher;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.WorkerEnd;
+import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerPool;
+import io.gleaner.coordinator.launch.WorkerPool.Status;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;

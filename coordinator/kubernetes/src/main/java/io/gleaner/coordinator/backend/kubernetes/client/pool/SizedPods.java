@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
 import io.gleaner.coordinator.backend.kubernetes.client.pool.SizedPod.Stage;
@@ -13,6 +12,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.backend.sharing.SizeGroup;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;

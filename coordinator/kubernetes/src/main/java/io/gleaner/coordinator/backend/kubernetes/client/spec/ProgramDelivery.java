@@ -13,6 +13,7 @@ import io.gleaner.coordinator.backend.bundle.GlibcRequirement;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.kubernetes.PodProgram;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.jvm.PackagedFile;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,7 @@ public final class ProgramDelivery {
     words.addAll(List.of(FOLDER, kind));
     words.add(hasJava(image, program) ? "java" : PROGRAM + "/java/bin/java");
     words.addAll(program.javaOptions());
-    words.addAll(List.of("-cp", jars.classPath(PROGRAM + "/lib"), ProgramBundle.WORKER_MAIN));
+    words.addAll(List.of("-cp", jars.classPath(PROGRAM + "/lib"), WorkerProgram.MAIN_CLASS));
     return words;
   }
 

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.client.status;
 
-import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
+import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.backend.kubernetes.client.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.bundle.Bundle;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -11,6 +10,7 @@ import io.gleaner.jvm.StandInProgram;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.Executables;
 import io.gleaner.servers.Promised;
+import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

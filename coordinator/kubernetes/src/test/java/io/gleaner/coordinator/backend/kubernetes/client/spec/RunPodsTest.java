@@ -11,8 +11,8 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
@@ -60,7 +60,7 @@ class RunPodsTest {
         });
     assertThat(pod.getContainers().get(0).getCommand())
         .contains("java")
-        .endsWith("/gleaner/program/lib/resources", ProgramBundle.WORKER_MAIN);
+        .endsWith("/gleaner/program/lib/resources", WorkerProgram.MAIN_CLASS);
     assertThat(pod.getContainers().get(0).getArgs()).endsWith("echo", "$$(HOME)");
     assertThat(pod.getAutomountServiceAccountToken()).isFalse();
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.Collections;

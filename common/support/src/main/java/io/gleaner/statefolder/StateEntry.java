@@ -1,0 +1,282 @@
+package io.gleaner.statefolder;
+
+import static io.gleaner.statefolder.StateEntry.Durability.CHECKED_HINT;
+import static io.gleaner.statefolder.StateEntry.Durability.CHECKED_NOTE;
+import static io.gleaner.statefolder.StateEntry.Durability.HINT;
+import static io.gleaner.statefolder.StateEntry.Durability.NOTE;
+import static io.gleaner.statefolder.StateEntry.Durability.SYNCED;
+import static io.gleaner.statefolder.StateEntry.Durability.UNSYNCED;
+import static io.gleaner.statefolder.StateEntry.Fate.COPIED_ON_TAKEOVER;
+import static io.gleaner.statefolder.StateEntry.Fate.KEPT_FOR_CLIENT;
+import static io.gleaner.statefolder.StateEntry.Fate.KEPT_ON_REFRESH;
+import static io.gleaner.statefolder.StateEntry.Fate.KEPT_ON_UPDATE;
+import static io.gleaner.statefolder.StateEntry.Fate.REMOVED_ON_REFRESH;
+import static io.gleaner.statefolder.StateEntry.Fate.REMOVED_ON_TAKEOVER;
+
+import io.gleaner.disk.OwnPath;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Declares everything that the program keeps in a Job's {@link StateFolder}. What is inherited,
+ * copied or deleted follows from these declarations, and so does the table in {@code
+ * docs/internals/state-folder.md}.
+ *
+ * <p>In a pattern, {@code UID} stands for the uid of one version of the Job, and {@code *} for any
+ * text. A name belongs to the first entry that it matches.
+ */
+public enum StateEntry {
+  DRAFT("*.new", UNSYNCED, "the next content of a note, until it is renamed"),
+  BEING_REMOVED(OwnPath.BEING_REMOVED + "*", UNSYNCED, "an entry that is being deleted"),
+
+  LARGE_OUTPUTS(
+      "results-UID.files",
+      SYNCED,
+      "the large outputs of the results, each with its CRC-32C",
+      KEPT_ON_UPDATE),
+  RESULTS("results-UID", SYNCED, "the log of results", KEPT_ON_UPDATE, COPIED_ON_TAKEOVER),
+  EARLIER("earlier-UID", CHECKED_NOTE, "what the log has from earlier versions of the list"),
+  ITEMS("items-UID", SYNCED, "the copy of a piped or planned list", COPIED_ON_TAKEOVER),
+  ORDER("order-UID", SYNCED, "the order in which sorted items start"),
+  SORTING("sorting-*-UID", UNSYNCED, "the drafts of that order"),
+  ATTEMPTS("attempts-UID", UNSYNCED, "the logs of attempts, and uncollected large outputs"),
+  PAST_LOGS("past-UID", UNSYNCED, "the logs of items that the ledger no longer has"),
+  STAMPS("stamps-UID", UNSYNCED, "the versions of the items' inputs and outputs"),
+  PLAN("plan-UID", CHECKED_NOTE, "the checksum of the planned list, and any unfinished redo"),
+  INPUTS("inputs-UID", CHECKED_NOTE, "the inputs that a refresh has declared", KEPT_ON_UPDATE),
+  WORKING_FOLDER(
+      "folder-UID",
+      CHECKED_NOTE,
+      "the folder in which the commands run",
+      KEPT_ON_UPDATE,
+      KEPT_ON_REFRESH),
+  SOURCES(
+      "sources-UID",
+      CHECKED_NOTE,
+      "the digests of the scripts and variables that made the results",
+      KEPT_ON_UPDATE,
+      KEPT_ON_REFRESH),
+  NOTES("notes-UID", CHECKED_NOTE, "the list of the checked notes that the Job must have"),
+  ENDED("ended-UID", CHECKED_HINT, "how much of the log the last finished run has printed"),
+  COMMAND("command-UID", UNSYNCED, "the command, for workers"),
+  CLUSTER("cluster-UID", NOTE, "the cluster to which the Job was applied"),
+  REPUBLISH("republish-UID", NOTE, "a mark that the queue may lack items"),
+  NEXT("next-UID", CHECKED_NOTE, "a mark that the next version of the Job inherits these files"),
+  REDONE("redone-UID", NOTE, "a mark that a redo replaces the Job, and saves its results"),
+  NEXT_FILES("list-draft-UID", SYNCED, "the files that were prepared for the next version"),
+  NEXT_PARAMETERS("list-parameters-UID", CHECKED_NOTE, "the parameters of the next version"),
+  NEXT_LIST("list-UID", SYNCED, "the next version's list, as releases before 0.3.0 left it"),
+  SHOWN_TABLE(
+      "shown-table-*-UID",
+      UNSYNCED,
+      "the digest of a table that the Job has written",
+      KEPT_ON_UPDATE,
+      KEPT_ON_REFRESH,
+      COPIED_ON_TAKEOVER),
+  SHOWN_FILE(
+      "shown-file*-UID",
+      UNSYNCED,
+      "the results that a redirected standard output has",
+      KEPT_ON_UPDATE,
+      COPIED_ON_TAKEOVER),
+  SHOWN_TERMINAL(
+      "shown-terminal-UID",
+      UNSYNCED,
+      "the results that a terminal has shown",
+      KEPT_ON_UPDATE,
+      COPIED_ON_TAKEOVER),
+  SHOWN_FOLDER(
+      "shown-folder-UID",
+      UNSYNCED,
+      "the id that releases before 0.4.0 gave to a folder per item",
+      KEPT_ON_UPDATE,
+      COPIED_ON_TAKEOVER),
+  SKIPPED(
+      "shown-job-log-UID",
+      SYNCED,
+      "the items that --resume has left out",
+      KEPT_ON_UPDATE,
+      COPIED_ON_TAKEOVER),
+  OLD_SHOWN("shown-UID", SYNCED, "what release c732534 had printed", COPIED_ON_TAKEOVER),
+  OLD_COMMAND("command", UNSYNCED, "the command, as release c732534 left it"),
+  OLD_HELD("held-UID", SYNCED, "the outputs that release c732534 held back"),
+  OLD_KNOWN("known-UID", UNSYNCED, "an index that releases before 0.3.0 made for an update"),
+
+  SET_ASIDE("set-aside", SYNCED, "the files of Jobs with results that the ledger does not know"),
+  SAVED_RESULTS("saved-results", SYNCED, "the results of the last five Jobs that a redo replaced"),
+  SUSPENDED("suspended", NOTE, "the uid of a suspended Job, until its successor is suspended"),
+  TOLD_OF_ROUNDS(
+      "told-of-rounds", HINT, "a mark that a fill has said that it prints earlier rounds"),
+  KEY_COLUMNS("key-columns", CHECKED_NOTE, "the columns that name the rows of a table"),
+  STORED_RUN("run.json", HINT, "the command line of the last run"),
+  CALL("call", HINT, "the digest of an unnamed run's command line"),
+  LAST_SEEN("last-seen", HINT, "the Job's state when its last run ended"),
+  PROGRESS("progress.json", HINT, "the progress, for commands on other nodes"),
+  PAGE_KEY("page-key", HINT, "the key of the web page"),
+  DETACHED_LOG("run.log", UNSYNCED, "the messages of a detached run"),
+  DETACHED_INPUT("input", UNSYNCED, "the piped input of a detached run"),
+  CHECKPOINT_FOLDERS(
+      "checkpoint-folders", CHECKED_NOTE, "the folders of checkpoints, which go with the Job"),
+  OUTPUT_FOLDERS(
+      "output-folders",
+      UNSYNCED,
+      "the folders with partial outputs, which go with the Job, and the uids that mark those"),
+  PLACED_FILES(
+      "placed-files", UNSYNCED, "the files that items have put in place, with their versions"),
+  REPLACED_FILES(
+      "replaced-files",
+      UNSYNCED,
+      "the files that outputs have replaced before all items were known"),
+  FILE_PATTERNS("file-patterns", CHECKED_HINT, "the last run's patterns of outputs and inputs"),
+  WORKER_LOGS("logs", UNSYNCED, "what the workers themselves have printed", REMOVED_ON_REFRESH),
+  LOCAL_WORKERS("local-workers", UNSYNCED, "the locks of local workers", REMOVED_ON_TAKEOVER),
+  CLASS_PATH("class-path", HINT, "the class path of Java workers"),
+  PACKED_SOFTWARE("packed", UNSYNCED, "the packed environment of --software"),
+  SSH_WORKERS("ssh-*", NOTE, "the workers that may be running on an SSH host"),
+  SLURM_RUN("slurm-run-*", NOTE, "the shared folder of a run on Slurm"),
+  SLURM_BATCH_JOB("slurm-batch-job", HINT, "the Slurm job of a run that is itself a batch job"),
+  SLURM_REQUEUE("slurm-requeue", HINT, "the number of batch jobs without progress"),
+  CLUSTER_SERVER("kubernetes-server.json", NOTE, "the Job's private server in a cluster"),
+  WORKER_COMMAND("worker-*.command", HINT, "the command of one worker of an applied Job"),
+  ITEM_KEYS("keys", NOTE, "the JSON keys that an applied Job's command uses"),
+  PYTHON("python", SYNCED, "the files of the Python package", KEPT_FOR_CLIENT),
+
+  LOCK("lock", UNSYNCED, "the lock of the folder's owner"),
+  OWNERS("owners", SYNCED, "the owner's generation and heartbeat"),
+  OWNER_PID("coordinator.pid", HINT, "the owner's process id"),
+  UPGRADE_LOCK("upgrade.lock", UNSYNCED, "the lock for converting files of release c732534"),
+  REDIS("redis", SYNCED, "the data of the embedded Redis", COPIED_ON_TAKEOVER),
+  REDIS_REPLACED("redis.replaced", SYNCED, "that data, while a takeover replaces it"),
+  REDIS_CONFIGURATION("redis.conf", HINT, "the configuration of the embedded Redis"),
+  REDIS_URI("redis.uri", HINT, "the address of the embedded Redis", REMOVED_ON_TAKEOVER),
+  REDIS_PID("redis.pid", UNSYNCED, "the process id of the embedded Redis"),
+  REDIS_PROGRAM("redis.program", HINT, "the server program that has written the data"),
+  REDIS_LOG("redis.log", UNSYNCED, "the log of the embedded Redis"),
+  REDIS_OLD_LOG("redis.log.1", UNSYNCED, "the log of its previous start"),
+  GATEWAY("gateway", HINT, "the address and key of the run's TLS gateway");
+
+  /** How an entry is written, and what a power cut can do to it. */
+  public enum Durability {
+    /** A small text with a checksum, which is synced and then renamed into place. */
+    CHECKED_NOTE,
+    /** A small text that is synced and then renamed. Its own format shows damage. */
+    NOTE,
+    /** A {@link #HINT} with a checksum, because a part of it would look valid. */
+    CHECKED_HINT,
+    /** A small text that is renamed into place without a sync. Losing it loses no work. */
+    HINT,
+    /** Data that its owner syncs before anything depends on it. */
+    SYNCED,
+    /** Data that is not synced as a whole, and whose readers expect gaps. */
+    UNSYNCED;
+
+    public boolean hasChecksum() {
+      return this == CHECKED_NOTE || this == CHECKED_HINT;
+    }
+
+    boolean isSynced() {
+      return this == CHECKED_NOTE || this == NOTE || this == SYNCED;
+    }
+  }
+
+  /**
+   * A departure from the usual fate. Usually an entry with a uid ends with its version of the Job,
+   * any other lasts until the Job is deleted, and a takeover leaves both alone.
+   */
+  public enum Fate {
+    /** The next version of the Job inherits it when the log of results is continued. */
+    KEPT_ON_UPDATE,
+    /** The next version of the Job inherits it when the log of results is rewritten. */
+    KEPT_ON_REFRESH,
+    /** A refresh deletes it, although it has no uid. */
+    REMOVED_ON_REFRESH,
+    /** A replaced owner may have it open, so its successor works on a copy. */
+    COPIED_ON_TAKEOVER,
+    /** It describes processes of the replaced owner's machine. */
+    REMOVED_ON_TAKEOVER,
+    /** It stays when the Python package deletes the Job to make another of the same name. */
+    KEPT_FOR_CLIENT
+  }
+
+  private static final String UID = "UID";
+
+  private final String pattern;
+  private final Durability durability;
+  private final String purpose;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
+  private final List<Fate> fates;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
+  private final List<String> fixedParts;
+
+  StateEntry(String pattern, Durability durability, String purpose, Fate... fates) {
+    this.pattern = pattern;
+    this.durability = durability;
+    this.purpose = purpose;
+    this.fates = List.of(fates);
+    this.fixedParts = List.of(pattern.replace(UID, "*").split("\\*", -1));
+  }
+
+  /** Returns the entry to which a file name belongs, or empty if the name is not declared. */
+  public static Optional<StateEntry> of(String name) {
+    return Stream.of(values()).filter(entry -> entry.matches(name)).findFirst();
+  }
+
+  private boolean matches(String name) {
+    int at = -1;
+    for (String part : fixedParts) {
+      // A part that varies has at least one character.
+      int found = at < 0 ? (name.startsWith(part) ? 0 : -1) : name.indexOf(part, at + 1);
+      if (found < 0) {
+        return false;
+      }
+      at = found + part.length();
+    }
+    return fixedParts.size() == 1 ? name.equals(pattern) : name.endsWith(fixedParts.getLast());
+  }
+
+  /** Returns the name, with {@code UID} and {@code *} for the parts that vary. */
+  public String pattern() {
+    return pattern;
+  }
+
+  /** Returns the file name of an entry whose pattern has no part that varies. */
+  public String fileName() {
+    return fileName("", "");
+  }
+
+  /** Returns the file name that has {@code detail} in place of the star, and this uid. */
+  public String fileName(String detail, String uid) {
+    return pattern.replace(UID, uid).replace("*", detail);
+  }
+
+  /** Returns the text with which all of the entry's names begin. */
+  public String prefix() {
+    return fixedParts.get(0);
+  }
+
+  /** Returns whether the entry belongs to one version of the Job, and has its uid in its name. */
+  public boolean hasUid() {
+    return pattern.contains(UID);
+  }
+
+  /** Returns the end that this entry's names have for a uid, such as {@code -UID.files}. */
+  public String ending(String uid) {
+    return "-" + uid + pattern.substring(pattern.indexOf(UID) + UID.length());
+  }
+
+  public Durability durability() {
+    return durability;
+  }
+
+  /** Returns a phrase that says what the entry holds. */
+  public String purpose() {
+    return purpose;
+  }
+
+  public boolean is(Fate fate) {
+    return fates.contains(fate);
+  }
+}
