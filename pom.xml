@@ -667,6 +667,7 @@
                     <dependency>io.gleaner:gleaner-core:test-jar</dependency>
                     <dependency>io.gleaner:gleaner-common:test-jar</dependency>
                     <!-- Found at run time by ServiceLoader, or by the client itself. -->
+                    <dependency>io.gleaner:gleaner-api</dependency>
                     <dependency>io.fabric8:kubernetes-client</dependency>
                     <dependency>ch.qos.logback:logback-classic</dependency>
                     <dependency>org.apache.qpid:*</dependency>

@@ -15,6 +15,7 @@
   <modules>
     <module>core</module>
     <module>support</module>
+    <module>commands</module>
   </modules>
 
   <dependencies>

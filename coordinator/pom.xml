@@ -14,10 +14,15 @@
 
   <!-- Each may use those above it, and no other. -->
   <modules>
+    <module>core</module>
+    <module>client</module>
     <module>controllers</module>
+    <module>launch</module>
     <module>run</module>
-    <module>service</module>
+    <module>backends</module>
+    <module>objects</module>
     <module>kubernetes</module>
+    <module>control</module>
     <module>api</module>
     <module>cli</module>
     <module>spring</module>

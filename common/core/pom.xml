@@ -122,7 +122,7 @@
                     <exclude>ch.qos.logback:*:*:*:runtime</exclude>
                     <exclude>io.gleaner</exclude>
                   </excludes>
-                  <message>The core has only the protocol. Command lines, logging and shell parsing belong in common/support.</message>
+                  <message>The core has only the protocol. Command lines and logging belong in common/commands.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

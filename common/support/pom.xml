@@ -10,13 +10,17 @@
 
   <artifactId>gleaner-common</artifactId>
   <name>Gleaner common</name>
-  <description>What workers and coordinators share besides the protocol: settings, files, processes and the reading of commands.</description>
+  <description>What every worker and coordinator shares besides the protocol: settings, placeholders, files and item logs.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
       <artifactId>gleaner-core</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
@@ -26,28 +30,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-model</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -63,7 +48,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- Made even where tests are skipped (then it is empty): other modules name it as a dependency. -->
+              <!-- Other modules depend on it, so it is made even if the tests are skipped. -->
               <skip>false</skip>
             </configuration>
           </execution>

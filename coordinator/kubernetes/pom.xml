@@ -24,20 +24,23 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-core-coordinator</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-controllers</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-run</artifactId>
+      <artifactId>gleaner-launch</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-run</artifactId>
+      <artifactId>gleaner-backends</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -156,6 +159,36 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-apps</artifactId>
       <version>${fabric8.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-commands</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-run</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-run</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The ledger in memory, from the tests of the core, needs it. -->
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

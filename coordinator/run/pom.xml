@@ -10,7 +10,7 @@
 
   <artifactId>gleaner-run</artifactId>
   <name>Gleaner run</name>
-  <description>Fills a job, launches its workers, collects and reports its results; the embedded servers.</description>
+  <description>Runs one Job from its start to its end: its embedded server, results, refreshes and progress.</description>
 
   <dependencies>
     <dependency>
@@ -20,24 +20,18 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-controllers</artifactId>
+      <artifactId>gleaner-commands</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-buffer</artifactId>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-core-coordinator</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-launch</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -60,11 +54,18 @@
       <artifactId>fastcsv</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-controllers</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- What the ledger in memory, from the tests of common, is made of. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The ledger in memory, from the tests of the core, needs it. -->
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
       <scope>test</scope>
@@ -78,12 +79,12 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the contract that all worker backends are tested against. -->
             <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Other modules depend on it, so it is made even if the tests are skipped. -->
               <skip>false</skip>
             </configuration>
           </execution>

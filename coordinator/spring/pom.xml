@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-api</artifactId>
+      <artifactId>gleaner-client</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -85,6 +85,13 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- One test fills a Job. -->
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-api</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -123,7 +130,7 @@
               <execution>
                 <id>analyze</id>
                 <configuration>
-                  <!-- The libraries behind gleaner-api and Spring Boot's starter are not listed one by one. -->
+                  <!-- The libraries behind gleaner-client and Spring Boot's starter are not listed one by one. -->
                   <skip>true</skip>
                 </configuration>
               </execution>

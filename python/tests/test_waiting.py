@@ -20,7 +20,7 @@ import gleaner
 from gleaner._driver import _program
 
 RUNNER = runpy.run_path(
-    str(ROOT / "worker/src/main/resources/io/gleaner/worker/handler/exec/runner.py")
+    str(ROOT / "worker/commands/src/main/resources/io/gleaner/worker/handler/exec/runner.py")
 )
 QUOTA = """
     import sys

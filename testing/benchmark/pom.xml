@@ -40,13 +40,24 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-worker</artifactId>
+      <artifactId>gleaner-commands</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-core-worker</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-client</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
       <artifactId>gleaner-api</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.rabbitmq</groupId>

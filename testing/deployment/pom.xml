@@ -32,6 +32,12 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-commands</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-coordinator</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -113,13 +113,19 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-core</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-worker</artifactId>
+      <artifactId>gleaner-core-worker</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

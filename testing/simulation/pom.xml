@@ -32,7 +32,31 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-commands</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-core-worker</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-worker</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-core-coordinator</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-launch</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
@@ -44,7 +68,7 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-api</artifactId>
+      <artifactId>gleaner-control</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
@@ -63,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
-      <artifactId>gleaner-common</artifactId>
+      <artifactId>gleaner-commands</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -4,7 +4,7 @@
 # but a jar has the names of its classes as plain text.
 amqp_classes() {
   LC_ALL=C grep -aoh -e 'com/rabbitmq/\(client\|utility\)/[A-Za-z0-9$/]*\.class' -e 'io/gleaner/queue/amqp/[A-Za-z0-9$/]*\.class' \
-    "$1"/amqp-client-*.jar "$1"/gleaner-core-*.jar | sed -e 's/\.class$//' -e '/Micrometer\|OpenTelemetry\|recovery\|client\/[A-Za-z]*Rpc/d'
+    "$1"/amqp-client-*.jar "$1"/gleaner-core-[0-9]*.jar | sed -e 's/\.class$//' -e '/Micrometer\|OpenTelemetry\|recovery\|client\/[A-Za-z]*Rpc/d'
 }
 
 # class_list MAIN FOLDER LIB

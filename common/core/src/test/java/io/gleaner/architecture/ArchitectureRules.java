@@ -11,6 +11,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.gleaner.notation.KubernetesWord;
 import io.gleaner.notation.Quantities;
@@ -281,5 +282,13 @@ public final class ArchitectureRules {
     return DescribedPredicate.describe(
         "arrays of values",
         c -> c.isPrimitive() || (c.isArray() && c.getBaseComponentType().isPrimitive()));
+  }
+
+  /** Returns the classes of these packages in all modules on the class path, without the tests. */
+  public static JavaClasses mainClassesIn(String... packages) {
+    return new ClassFileImporter()
+        .withImportOption(new ImportOption.DoNotIncludeTests())
+        .withImportOption(location -> !location.contains("-tests.jar"))
+        .importPackages(packages);
   }
 }

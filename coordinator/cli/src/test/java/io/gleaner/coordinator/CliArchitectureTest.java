@@ -3,8 +3,6 @@ package io.gleaner.coordinator;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.gleaner.architecture.ArchitectureRules;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,10 +28,7 @@ class CliArchitectureTest {
           .toList();
 
   private static final JavaClasses CLASSES =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(location -> !location.contains("-tests.jar"))
-          .importPackages("io.gleaner.coordinator");
+      ArchitectureRules.mainClassesIn("io.gleaner.coordinator");
 
   @Test
   void everyRuleOfTheDesignHolds() {

@@ -12,8 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.gleaner.architecture.ArchitectureRules;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.manage.JobList;
 import io.gleaner.coordinator.items.fill.Filler;
@@ -35,10 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class JobLifeArchitectureTest {
   private static final JavaClasses CLASSES =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(location -> !location.contains("-tests.jar"))
-          .importPackages("io.gleaner.coordinator", "io.gleaner.api");
+      ArchitectureRules.mainClassesIn("io.gleaner.coordinator", "io.gleaner.api");
 
   /** The command line, the Java API and the manifest service, but not the homes of their Jobs. */
   private static final DescribedPredicate<JavaClass> CALLERS =

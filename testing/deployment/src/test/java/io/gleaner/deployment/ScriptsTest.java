@@ -295,7 +295,7 @@ class ScriptsTest {
     Files.writeString(folder.resolve("session-0123/probe"), "#!/bin/sh\n");
     Path script =
         Path.of(
-            "../../coordinator/run/src/main/resources/io/gleaner/coordinator/backend/ssh/bootstrap.sh");
+            "../../coordinator/backends/src/main/resources/io/gleaner/coordinator/backend/ssh/bootstrap.sh");
 
     shell(
         "find . -exec touch -t 200001010000 {} +; . '%s'; _base=$PWD; remove_old_files"

@@ -187,7 +187,7 @@ class ReleasedSurfaceTest {
   @Test
   void theProgramStillHasItsVariablesRoutesAndMetrics() throws IOException {
     assertStringsIn(
-        "common/core common/support worker coordinator/run coordinator/service coordinator/api coordinator/cli",
+        "common worker coordinator",
         "GLEANER_BROKER GLEANER_LEDGER GLEANER_BROKER_FILE GLEANER_LEDGER_FILE GLEANER_CLUSTER_BROKER GLEANER_CLUSTER_LEDGER GLEANER_TERMINATION_LOG GLEANER_JAVA_OPTS GLEANER_OUTPUT GLEANER_CHECKPOINT XDG_STATE_HOME /metrics /api/look /api/act gleaner_job_items gleaner_job_items_open gleaner_job_oldest_item_age_seconds gleaner_job_items_running gleaner_worker_items_running gleaner_job_items_done_total gleaner_worker_items_done_total gleaner_job_items_failed gleaner_worker_items_failed_total gleaner_job_attempts_failed_total gleaner_job_workers gleaner_job_suspended gleaner_job_results_waiting_bytes gleaner_worker_slots /api/log gleaner_job_standstill gleaner_job_phase gleaner_job_cancelled gleaner_job_end_timestamp_seconds gleaner_monitor_server_up");
   }
 
@@ -204,12 +204,15 @@ class ReleasedSurfaceTest {
         "gleaner.broker gleaner.ledger gleaner.workers.enabled gleaner.service. items.done items.failed attempts.failed attempts.duration jobs.complete jobs.failed standstills disconnected pattern");
   }
 
-  /** Checks that each of the names is a string literal in one of the modules. */
+  /**
+   * Checks that each of the names is a string literal in the Java sources below one of these
+   * folders.
+   */
   private static void assertStringsIn(String modules, String names) throws IOException {
     StringBuilder sources = new StringBuilder();
     for (String module : words(modules)) {
-      try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
+      try (Stream<Path> files = Files.walk(Path.of("../..", module))) {
+        for (Path file : files.filter(ReleasedSurfaceTest::isMainSource).toList()) {
           sources.append(Files.readString(file));
         }
       }
@@ -217,6 +220,10 @@ class ReleasedSurfaceTest {
 
     assertThat(words(names))
         .allMatch(name -> sources.indexOf('"' + name + '"') >= 0, "is a string in the program");
+  }
+
+  private static boolean isMainSource(Path file) {
+    return file.toString().contains("/src/main/java/") && Files.isRegularFile(file);
   }
 
   private static void assertFields(JsonNode json, String released) {

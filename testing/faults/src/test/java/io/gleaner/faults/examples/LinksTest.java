@@ -57,11 +57,12 @@ class LinksTest {
   /** Returns the folders of the modules that make up the program. */
   private static List<Path> modules() throws IOException {
     List<Path> modules = new ArrayList<>();
-    modules.add(ExampleFolder.ROOT.resolve("common/core"));
-    modules.add(ExampleFolder.ROOT.resolve("common/support"));
-    modules.add(ExampleFolder.ROOT.resolve("worker"));
-    try (Stream<Path> folders = Files.list(ExampleFolder.ROOT.resolve("coordinator"))) {
-      folders.filter(folder -> Files.isDirectory(folder.resolve("src/main"))).forEach(modules::add);
+    for (String top : List.of("common", "worker", "coordinator")) {
+      try (Stream<Path> folders = Files.list(ExampleFolder.ROOT.resolve(top))) {
+        folders
+            .filter(folder -> Files.isDirectory(folder.resolve("src/main")))
+            .forEach(modules::add);
+      }
     }
     return modules;
   }
@@ -73,9 +74,8 @@ class LinksTest {
     List<String> files =
         SOURCE.matcher(tour).results().map(found -> found.group(1)).distinct().toList();
     List<String> there = new ArrayList<>();
-    for (String module :
-        List.of("common/core", "worker", "coordinator/run", "coordinator/api", "coordinator/cli")) {
-      try (Stream<Path> all = Files.walk(ExampleFolder.ROOT.resolve(module + "/src/main"))) {
+    for (Path module : modules()) {
+      try (Stream<Path> all = Files.walk(module.resolve("src/main"))) {
         all.forEach(file -> there.add(file.getFileName().toString().replace(".java", "")));
       }
     }
