@@ -82,7 +82,7 @@ public final class Preparation {
       if (found.isPresent()) {
         return found.get();
       }
-      try (Turn turn = awaitTurn(name)) {
+      try (PreparationTurn turn = awaitTurn(name)) {
         found = entries.use(name);
         return found.isPresent() ? found.get() : entries.add(name, build);
       }
@@ -105,7 +105,7 @@ public final class Preparation {
    * if one of them was frozen for a while.
    */
   public void inTurn(String name, Runnable step) {
-    try (Turn turn = awaitTurn(name)) {
+    try (PreparationTurn turn = awaitTurn(name)) {
       step.run();
     } catch (IOException e) {
       // The step itself needs no cache, so a full or read-only home must not prevent it.
@@ -113,14 +113,14 @@ public final class Preparation {
     }
   }
 
-  private Turn awaitTurn(String name) throws IOException {
+  private PreparationTurn awaitTurn(String name) throws IOException {
     Path own = UserCache.trusted(cache);
     Files.createDirectories(
         own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     try {
       // The name has the digest of what is prepared.
       OwnPath file = OwnPath.ifNamedAfter(own.resolve(name + ".turn"), name).orElseThrow();
-      return Turn.await(file, Turn.MAX_SILENCE, progress);
+      return PreparationTurn.await(file, PreparationTurn.MAX_SILENCE, progress);
     } catch (InterruptedException e) {
       throw new Interrupted(e);
     }

@@ -133,8 +133,8 @@ class PreparationTest {
   void aSilentHostLosesItsTurn() throws Exception {
     Path file = Files.writeString(cache.resolve("a.turn"), "\nanother-boot 1 lab2");
 
-    try (Turn turn =
-        Turn.await(
+    try (PreparationTurn turn =
+        PreparationTurn.await(
             OwnPath.ifNamedAfter(file, "a").orElseThrow(), Duration.ofMillis(1), sentence -> {})) {
       assertThat(file).content().doesNotContain("another-boot");
     }

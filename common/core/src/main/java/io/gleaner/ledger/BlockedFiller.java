@@ -18,7 +18,7 @@ public final class BlockedFiller {
   }
 
   /** Returns whether the broker blocks the Job's current leader. */
-  public static CompletionStage<Boolean> read(ByteStreams streams, JobSummary job) {
+  public static CompletionStage<Boolean> read(ByteStreams streams, JobSnapshot job) {
     return streams.readNote(STREAM).thenApply(note -> !note.isEmpty() && note.equals(job.leader()));
   }
 }

@@ -36,7 +36,7 @@ public record Installation(String namespace, String id, String authority) {
   }
 
   /** Throws a configuration error if the Job is unfinished, and belongs to another installation. */
-  public void requireOwnOrEnded(JobSummary job) {
+  public void requireOwnOrEnded(JobSnapshot job) {
     if (!job.ended()) {
       requireOwn(job.job().toString(), job.spec());
     }
@@ -53,7 +53,7 @@ public record Installation(String namespace, String id, String authority) {
   }
 
   /** Returns the notice that another installation has run an ended Job, if one has. */
-  public Optional<String> notice(JobSummary job) {
+  public Optional<String> notice(JobSnapshot job) {
     return describeOther(job.spec())
         .map(other ->
             "job %s was last run by %s, which uses the same servers. To keep their Jobs apart, use another JOB or other servers."

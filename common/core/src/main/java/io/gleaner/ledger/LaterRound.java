@@ -17,7 +17,7 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
   private static final String CANCEL = "messages/cancel";
 
   /** Returns the round that follows a Job, unless it was interrupted before it took anything. */
-  public static CompletionStage<Optional<LaterRound>> read(ByteStreams streams, JobSummary job) {
+  public static CompletionStage<Optional<LaterRound>> read(ByteStreams streams, JobSnapshot job) {
     return streams
         .readNote(ROUND)
         .thenCombine(streams.readNote(CANCEL), LaterRound::parse)
@@ -26,12 +26,12 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
   }
 
   /** Returns whether a Job is one that a round can follow. */
-  public static boolean mayFollow(JobSummary job) {
+  public static boolean mayFollow(JobSnapshot job) {
     return job.ended() && LedgerParameters.of(job.spec()).input().messages().isPresent();
   }
 
   /** Returns a Job as users see it, which is unfinished while a round follows it. */
-  public static CompletionStage<JobSummary> include(ByteStreams streams, JobSummary job) {
+  public static CompletionStage<JobSnapshot> include(ByteStreams streams, JobSnapshot job) {
     return read(streams, job).thenApply(round -> round.map(it -> it.applyTo(job)).orElse(job));
   }
 
@@ -69,19 +69,19 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
   }
 
   /** Returns whether the process of this round is alive. */
-  public boolean isBeingTaken(JobSummary job) {
+  public boolean isBeingTaken(JobSnapshot job) {
     return holder.equals(job.leader());
   }
 
   /** Returns whether the Job is about to be replaced, and what is noted on it may be missed. */
-  public boolean isReplacing(JobSummary job) {
+  public boolean isReplacing(JobSnapshot job) {
     return closed && isBeingTaken(job);
   }
 
   /** Returns the Job as users see it: unsealed, with this round's messages as waiting items. */
-  public JobSummary applyTo(JobSummary job) {
+  public JobSnapshot applyTo(JobSnapshot job) {
     long epoch = job.view().epoch();
-    return new JobSummary(
+    return new JobSnapshot(
         job.job(),
         job.uid(),
         job.generation(),

@@ -29,7 +29,7 @@ public interface Ledger extends AutoCloseable {
    * Reads the state of the server. This writes nothing and waits for no barrier, so it also works
    * while the server refuses writes. It fails as {@link #send} does.
    */
-  CompletionStage<ServerState> serverState();
+  CompletionStage<WriteConditions> serverState();
 
   /**
    * Registers a listener for notifications of changes to the Job. Notifications can be lost, so the

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public interface LedgerReading extends FailureReading {
   /** Returns the Job's state and counters, or empty if the Job does not exist. */
-  Optional<JobSummary> summary();
+  Optional<JobSnapshot> summary();
 
   /**
    * Returns the parameters of a submitted Job and the fingerprint of its list, or nothing if the

@@ -67,7 +67,7 @@ public sealed interface LedgerRequest {
    */
   record Filled(long leader, long mark, String digest) implements OfLeader {}
 
-  /** Stores the leader's estimate of the time left, for {@link JobSummary#estimatedMillis}. */
+  /** Stores the leader's estimate of the time left, for {@link JobSnapshot#estimatedMillis}. */
   record Estimate(long leader, long millis) implements OfLeader {}
 
   /** Records that the input has ended after {@code total} items. */
@@ -350,7 +350,7 @@ public sealed interface LedgerRequest {
   record Told(long leader) implements OfLeader {}
 
   /**
-   * Moves the {@link JobSummary#endedAt} of a complete Job to now, because a later run has found
+   * Moves the {@link JobSnapshot#endedAt} of a complete Job to now, because a later run has found
    * nothing to add to it. Any other Job stays as it is.
    */
   record RenewEnd(long leader) implements OfLeader {}

@@ -12,13 +12,13 @@ public final class PlaceInLine {
 
   private PlaceInLine() {}
 
-  /** Records that the Job has a place until a time on the clock of {@link JobSummary#now}. */
+  /** Records that the Job has a place until a time on the clock of {@link JobSnapshot#now}. */
   public static CompletionStage<ByteStreams.State> keep(ByteStreams streams, long until) {
     return streams.writeNote(STREAM, Long.toString(until));
   }
 
   /** Returns whether a submitted Job has a place in the line of some worker. */
-  public static CompletionStage<Boolean> isKept(ByteStreams streams, JobSummary job) {
+  public static CompletionStage<Boolean> isKept(ByteStreams streams, JobSnapshot job) {
     return streams
         .readNote(STREAM)
         .thenApply(until -> !until.isEmpty() && job.now() < Long.parseLong(until));

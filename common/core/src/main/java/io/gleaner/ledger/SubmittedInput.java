@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record SubmittedInput(String uid, Bytes parameters, String fingerprint) {
   /** Returns a Job's parameters, or nothing if it is gone. It asks only if the Job has any. */
-  public static Optional<Bytes> parametersOf(JobSummary job, LedgerReading ledger) {
+  public static Optional<Bytes> parametersOf(JobSnapshot job, LedgerReading ledger) {
     return LedgerParameters.of(job.spec()).hasUserParameters()
         ? ledger.submittedInput().filter(it -> it.uid.equals(job.uid())).map(it -> it.parameters)
         : Optional.of(Bytes.EMPTY);

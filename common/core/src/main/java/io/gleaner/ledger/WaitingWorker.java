@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
  * workers write the same note, each time that they try again.
  *
  * @param error why the worker cannot connect, as in {@link WorkerInfo#error}
- * @param seenAt when the note was written, in milliseconds on the clock of {@link JobSummary#now}
+ * @param seenAt when the note was written, in milliseconds on the clock of {@link JobSnapshot#now}
  */
 public record WaitingWorker(String host, String error, long seenAt) {
   private static final String STREAM = "workers/waiting";
@@ -27,7 +27,7 @@ public record WaitingWorker(String host, String error, long seenAt) {
     return streams.remove(STREAM);
   }
 
-  /** Returns a worker that has recently waited for the broker, given {@link JobSummary#now}. */
+  /** Returns a worker that has recently waited for the broker, given {@link JobSnapshot#now}. */
   public static CompletionStage<Optional<WaitingWorker>> read(ByteStreams streams, long now) {
     return streams
         .readNote(STREAM)

@@ -270,7 +270,7 @@ public final class ArchitectureRules {
             "io.gleaner.ledger",
             // The port and its values; what talks to a broker is in io.gleaner.queue.amqp.
             "io.gleaner.queue",
-            "io.gleaner.coordinator.service.objects",
+            "io.gleaner.coordinator.applied.objects",
             "io.gleaner.coordinator.launch",
             "io.gleaner.coordinator.backend")
         .should(new HaveAtMostMethods(MOST_METHODS_OF_A_PORT))

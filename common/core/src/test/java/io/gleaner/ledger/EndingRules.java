@@ -123,7 +123,7 @@ abstract class EndingRules extends SuspectRules {
   @Test
   void theEndOfACompleteJobCanBeRenewed() {
     Ledger ledger = sealedJob(SPEC, 0);
-    JobSummary before = summary(ledger);
+    JobSnapshot before = summary(ledger);
     pass(DELAY);
     assertThat(ask(ledger, new LedgerRequest.RenewEnd(0))).isEqualTo(new Accepted());
     assertThat(summary(ledger).endedAt()).isGreaterThanOrEqualTo(before.endedAt() + DELAY);

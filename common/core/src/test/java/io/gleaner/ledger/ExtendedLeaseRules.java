@@ -31,8 +31,8 @@ abstract class ExtendedLeaseRules extends HostRules {
     pass(2 * LEASE);
     ask(ledger, new LedgerRequest.Fail(0, JobView.CANCELLED));
 
-    JobSummary job = summary(ledger);
-    JobSummary.RegisteredWorker silent = job.workers().get(0);
+    JobSnapshot job = summary(ledger);
+    JobSnapshot.RegisteredWorker silent = job.workers().get(0);
     assertThat(job.isLive(silent)).isTrue();
     assertThat(silent.heldItems()).isEqualTo(1);
     assertThat(silent.heldUntil()).isEqualTo(silent.seenAt() + EXTENDED);

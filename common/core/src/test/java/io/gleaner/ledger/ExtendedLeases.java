@@ -1,7 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.Chunk;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;

@@ -69,7 +69,7 @@ record Hosts(LedgerDraft draft) {
   }
 
   boolean takesItems(String worker) {
-    JobSummary.RegisteredWorker it = draft.state.workers.get(worker);
+    JobSnapshot.RegisteredWorker it = draft.state.workers.get(worker);
     return it != null
         && draft.now < it.seenAt() + draft.state.spec.shortLeaseMillis()
         && it.info().slots() > 0

@@ -4,7 +4,7 @@ import static io.gleaner.ledger.LedgerRule.QUIESCENCE;
 import static io.gleaner.ledger.LedgerRule.SETTLING_IS_NOT_QUIESCENT;
 import static io.gleaner.ledger.LedgerRule.TOKENS_OUTGROW_A_ROLLBACK;
 
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -99,7 +99,7 @@ abstract class LedgerFixture {
     return (LedgerReading) ledger;
   }
 
-  static JobSummary summary(Ledger ledger) {
+  static JobSnapshot summary(Ledger ledger) {
     return reading(ledger).summary().orElseThrow();
   }
 

@@ -1,7 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Map;

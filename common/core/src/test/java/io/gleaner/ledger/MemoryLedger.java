@@ -63,7 +63,7 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
   }
 
   @Override
-  public CompletionStage<ServerState> serverState() {
+  public CompletionStage<WriteConditions> serverState() {
     return server.up()
         ? CompletableFuture.completedFuture(server.serverState())
         : CompletableFuture.failedFuture(GleanerException.unreachable("the ledger is down", null));
@@ -100,18 +100,18 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
   }
 
   @Override
-  public Optional<JobSummary> summary() {
+  public Optional<JobSnapshot> summary() {
     return summaryOf(read(), server.server());
   }
 
   /** Returns the summary of the Job in a state, if there is one. */
-  public static Optional<JobSummary> summaryOf(LedgerState state, RedisInstance redis) {
+  public static Optional<JobSnapshot> summaryOf(LedgerState state, RedisInstance redis) {
     if (!state.present()) {
       return Optional.empty();
     }
     LedgerDraft draft = new LedgerDraft(state, redis, EnumSet.allOf(LedgerRule.class));
     return Optional.of(
-        new JobSummary(
+        new JobSnapshot(
             "memory",
             state.uid,
             state.generation,

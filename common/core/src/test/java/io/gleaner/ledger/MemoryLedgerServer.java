@@ -23,7 +23,7 @@ public final class MemoryLedgerServer {
   private boolean up = true;
   private boolean repliesLost;
   private boolean barriersBroken;
-  private ServerState serverState = ServerState.HEALTHY;
+  private WriteConditions serverState = WriteConditions.HEALTHY;
 
   /** Opens a new connection, as another process would. */
   public synchronized MemoryLedger connect() {
@@ -38,11 +38,11 @@ public final class MemoryLedgerServer {
   }
 
   /** Sets what {@link Ledger#serverState} reports. This has no effect on requests. */
-  public synchronized void report(ServerState reported) {
+  public synchronized void report(WriteConditions reported) {
     serverState = reported;
   }
 
-  synchronized ServerState serverState() {
+  synchronized WriteConditions serverState() {
     return serverState;
   }
 

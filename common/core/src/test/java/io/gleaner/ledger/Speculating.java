@@ -6,7 +6,7 @@ import static io.gleaner.ledger.LedgerRule.LOSERS_ARE_AWAITED;
 import static io.gleaner.ledger.LedgerRule.NEVER_A_THIRD;
 
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LedgerReply.Sought;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

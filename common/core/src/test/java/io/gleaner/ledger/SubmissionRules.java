@@ -172,7 +172,7 @@ abstract class SubmissionRules extends BacklogRules {
   @Test
   void aReopenedJobHasANewEnd() {
     Ledger ledger = ended();
-    JobSummary first = summary(ledger);
+    JobSnapshot first = summary(ledger);
     accepts(ledger, claim(1, "a"), new PostponeEnd(1, "a", 100 * LEASE, "failed"));
     pass(DELAY);
     reopenAndEnd(ledger);

@@ -1,7 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.ledger.ItemHistory.Suspicion;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 
 /** Finds out which item kills workers, without blaming the items that ran beside it. */
 final class Suspects {

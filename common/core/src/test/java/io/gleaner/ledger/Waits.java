@@ -1,6 +1,6 @@
 package io.gleaner.ledger;
 
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.util.List;
 import org.pcollections.TreePSet;
 

@@ -4,7 +4,7 @@ import static io.gleaner.ledger.LedgerRule.SUPERSEDED_TAKE_UP_NOTHING;
 import static io.gleaner.ledger.LedgerRule.TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK;
 
 import io.gleaner.item.Chunk;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LedgerReply.Left;
 import io.gleaner.ledger.LedgerReply.NotQuiescent;
 import io.gleaner.ledger.LedgerReply.Registered;

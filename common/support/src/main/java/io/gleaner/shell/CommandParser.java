@@ -27,7 +27,7 @@ final class CommandParser {
   private static final Pattern END_OF_CASE_BRANCH = Pattern.compile(";;&?|;&");
   private static final Pattern SEPARATOR = Pattern.compile("&&|\\|[|&]?|[;&\\n]");
 
-  private final Source in;
+  private final ScriptCursor in;
   private final Token out = new Token();
   private final List<Token> command = new ArrayList<>();
   private final List<HereDocument> hereDocuments = new ArrayList<>();
@@ -39,23 +39,23 @@ final class CommandParser {
   private boolean inDoubleBrackets;
   private boolean afterRedirection;
 
-  private CommandParser(Source in, boolean hasCommands) {
+  private CommandParser(ScriptCursor in, boolean hasCommands) {
     this.in = in;
     this.hasCommands = hasCommands;
   }
 
   /** Parses the whole source. */
-  static Part script(Source in) {
+  static Part script(ScriptCursor in) {
     return new CommandParser(in, true).parse(false);
   }
 
   /** Parses commands up to the parenthesis that closes a substitution. */
-  static Part substitution(Source in) {
+  static Part substitution(ScriptCursor in) {
     return new CommandParser(in, true).parse(true);
   }
 
   /** Parses words up to the parenthesis that closes {@code name=(…)}. */
-  static Part arrayElements(Source in) {
+  static Part arrayElements(ScriptCursor in) {
     return new CommandParser(in, false).parse(true);
   }
 
@@ -251,7 +251,7 @@ final class CommandParser {
     }
     int script = words.get(0).equals("trap") && words.size() > 2 ? 1 : ShellCall.scriptIndex(words);
     if (script >= 0 && !command.get(script).slots.isEmpty()) {
-      Source inner = new Source(words.get(script));
+      ScriptCursor inner = new ScriptCursor(words.get(script));
       var _ = script(inner);
       List<Slot> outer = command.get(script).slots;
       for (int i = 0; i < outer.size(); i++) {

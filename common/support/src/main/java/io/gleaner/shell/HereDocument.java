@@ -18,7 +18,7 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
    * if the delimiter is quoted, so such a body is rewritten when it contains a placeholder: its
    * text is escaped, and it gets an unquoted delimiter.
    */
-  void read(Source in, Token out) {
+  void read(ScriptCursor in, Token out) {
     StringBuilder lines = new StringBuilder();
     String last = "";
     while (!in.ended() && last.isEmpty()) {
@@ -47,7 +47,7 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
       parse(in, body, out);
     }
     delimiter.slots.forEach(slot -> slot.restrict(Slot.Accepted.NAME));
-    for (Source end = in.piece(last); !end.ended(); ) {
+    for (ScriptCursor end = in.piece(last); !end.ended(); ) {
       if (end.peek() == MARKER) {
         end.takeSlot(out, Slot.Quoting.HERE_DOCUMENT).restrict(Slot.Accepted.NAME);
       } else {
@@ -56,7 +56,7 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
     }
   }
 
-  private static void parse(Source in, String body, Token out) {
+  private static void parse(ScriptCursor in, String body, Token out) {
     Token text = new Token();
     new WordParser(in.piece(body), text).hereDocument();
     text.toWord().parts().forEach(out::add);

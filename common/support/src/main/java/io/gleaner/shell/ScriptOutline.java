@@ -63,7 +63,7 @@ public record ScriptOutline(
   public static Optional<ScriptOutline> of(String script) {
     Reader reader = new Reader(script);
     try {
-      var _ = CommandParser.script(new Source(script, reader));
+      var _ = CommandParser.script(new ScriptCursor(script, reader));
     } catch (StackOverflowError nestedTooDeeply) {
       return Optional.empty();
     }

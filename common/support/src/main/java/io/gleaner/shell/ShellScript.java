@@ -37,7 +37,7 @@ public final class ShellScript {
   private final List<Slot> slots;
 
   private ShellScript(String text, boolean commandsAreCode) {
-    Source source = new Source(text);
+    ScriptCursor source = new ScriptCursor(text);
     this.text = text;
     this.commandsAreCode = commandsAreCode;
     this.root = CommandParser.script(source);

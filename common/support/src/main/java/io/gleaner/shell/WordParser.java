@@ -13,16 +13,16 @@ final class WordParser {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*");
   private static final Pattern SUBSCRIPTED = Pattern.compile("(?s)(\\w*\\[.*?])\\+?=.*");
 
-  private final Source in;
+  private final ScriptCursor in;
   private final Token out;
 
-  WordParser(Source in, Token out) {
+  WordParser(ScriptCursor in, Token out) {
     this.in = in;
     this.out = out;
   }
 
   /** Reads the word that begins at the source's position. */
-  static Token word(Source in) {
+  static Token word(ScriptCursor in) {
     Token word = new Token();
     int from = in.at;
     new WordParser(in, word).readWord();
@@ -233,13 +233,13 @@ final class WordParser {
     String escapable = quoting == Quoting.DOUBLE ? "\\`$\"" : "\\`$";
     StringBuilder command = new StringBuilder();
     int length = 1;
-    for (; in.peek(length) != '`' && in.peek(length) != Source.END; length++) {
+    for (; in.peek(length) != '`' && in.peek(length) != ScriptCursor.END; length++) {
       if (in.peek(length) == '\\' && escapable.indexOf(in.peek(length + 1)) >= 0) {
         length++;
       }
       command.append(in.peek(length));
     }
-    if (in.peek(length) == Source.END) {
+    if (in.peek(length) == ScriptCursor.END) {
       // The shell will report that the quote is never closed.
       out.append(in.take(1));
       return;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.coordinator.submitted.KnownJob;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.worker.handler.PermanentFailure;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ class SubmitIT extends ClientFixture {
   void aListThatThrowsRunsNothingAndLeavesNothing() throws InterruptedException {
     var _ = worker(client).start();
     RuntimeException failure = new IllegalStateException("the query has failed");
-    CompletableFuture<io.gleaner.ledger.JobSummary> tried = new CompletableFuture<>();
+    CompletableFuture<JobSnapshot> tried = new CompletableFuture<>();
     List<Thread> readers = new CopyOnWriteArrayList<>();
     Supplier<Stream<String>> failing =
         () ->

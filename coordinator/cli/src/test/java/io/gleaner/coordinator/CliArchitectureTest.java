@@ -23,7 +23,7 @@ class CliArchitectureTest {
                   "io.gleaner.coordinator.controller.job.spec",
                   "io.gleaner.coordinator.controller.cronjob",
                   "io.gleaner.coordinator.plan",
-                  "io.gleaner.coordinator.service.objects",
+                  "io.gleaner.coordinator.applied.objects",
                   "io.gleaner.coordinator.watch.statistics"))
           .toList();
 

@@ -42,7 +42,7 @@ class JobLifeArchitectureTest {
               "io.gleaner.coordinator.cli..",
               "io.gleaner.api",
               "io.gleaner.coordinator.runner",
-              "io.gleaner.coordinator.service..")
+              "io.gleaner.coordinator.applied..")
           .and(not(assignableTo(JobHome.class)));
 
   @Test

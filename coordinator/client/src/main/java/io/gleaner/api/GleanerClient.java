@@ -2,6 +2,7 @@ package io.gleaner.api;
 
 import io.gleaner.coordinator.replica.PatternWorker;
 import io.gleaner.coordinator.spi.Checked;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.JobPattern;
 import io.gleaner.coordinator.submitted.KnownJob;
@@ -292,7 +293,7 @@ public final class GleanerClient implements AutoCloseable {
         .anyMatch(it -> !it.worker.isClosing() && it.pattern.matches(job.value()));
   }
 
-  private void tellListeners(String job, io.gleaner.coordinator.standstill.Standstill standstill) {
+  private void tellListeners(String job, StandstillReport standstill) {
     List<WorkerListener> listeners;
     synchronized (this) {
       listeners =

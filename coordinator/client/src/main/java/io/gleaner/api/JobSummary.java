@@ -2,6 +2,7 @@ package io.gleaner.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class JobSummary {
       Instant createdAt,
       Optional<Instant> endedAt,
       boolean endHandled) {
-    static Values of(io.gleaner.ledger.JobSummary job) {
+    static Values of(JobSnapshot job) {
       State state =
           switch (job.view().phase()) {
             case ACTIVE -> job.view().suspended() ? State.SUSPENDED : State.ACTIVE;
@@ -69,12 +70,12 @@ public final class JobSummary {
     this.parameters = parameters;
   }
 
-  JobSummary(io.gleaner.ledger.JobSummary job, Bytes parameters, Json json) {
+  JobSummary(JobSnapshot job, Bytes parameters, Json json) {
     this(Values.of(job), Parameters.stored(job.job(), parameters, json));
   }
 
   /** Describes a Job whose parameters have not been read. */
-  JobSummary(io.gleaner.ledger.JobSummary job) {
+  JobSummary(JobSnapshot job) {
     this(
         Values.of(job),
         job.submission().isPresent() ? Parameters.unread(job.job()) : Parameters.none(job.job()));

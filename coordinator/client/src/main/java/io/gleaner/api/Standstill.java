@@ -1,6 +1,7 @@
 package io.gleaner.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,7 +13,7 @@ public final class Standstill {
   private final String cause;
   private final String message;
 
-  Standstill(io.gleaner.coordinator.standstill.Standstill found) {
+  Standstill(StandstillReport found) {
     this.cause = found.cause().word();
     this.message = found.message();
   }

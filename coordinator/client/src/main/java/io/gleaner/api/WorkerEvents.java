@@ -1,9 +1,11 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.submitted.Upkeep;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.JobListener;
 import java.time.Duration;
@@ -67,7 +69,7 @@ final class WorkerEvents implements Upkeep.Listener {
   }
 
   @Override
-  public void actOnEnd(io.gleaner.ledger.JobSummary end, Bytes parameters) throws Exception {
+  public void actOnEnd(JobSnapshot end, Bytes parameters) throws Exception {
     if (onEnd != null) {
       Thread.currentThread().setContextClassLoader(loader);
       onEnd.ended(new JobSummary(end, parameters, json));
@@ -75,12 +77,12 @@ final class WorkerEvents implements Upkeep.Listener {
   }
 
   @Override
-  public void ended(io.gleaner.ledger.JobSummary end, Bytes parameters) {
+  public void ended(JobSnapshot end, Bytes parameters) {
     tell(it -> it.jobEnded(new JobSummary(end, parameters, json)));
   }
 
   @Override
-  public void stoodStill(String job, io.gleaner.coordinator.standstill.Standstill standstill) {
+  public void stoodStill(String job, StandstillReport standstill) {
     tell(it -> it.jobStandsStill(job, new Standstill(standstill)));
   }
 

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.handler.WorkHandler;
@@ -72,7 +73,7 @@ abstract class ClientFixture {
   }
 
   /** Returns what the ledger has under a name, even if a client would not show it. */
-  final io.gleaner.ledger.JobSummary stored(String job) {
+  final JobSnapshot stored(String job) {
     return client.servers().read(job).orElseThrow();
   }
 
@@ -80,18 +81,18 @@ abstract class ClientFixture {
     return client.servers().read(job).isPresent();
   }
 
-  final LedgerCalls ledgerOf(io.gleaner.ledger.JobSummary job) {
+  final LedgerCalls ledgerOf(JobSnapshot job) {
     return client
         .servers()
         .ledger(job.job(), job.uid(), new RetryLoop(new StopSignal(), Notices.NONE));
   }
 
   /** Returns the queues that a Job had when this summary was read. */
-  final QueueAccess queuesOf(io.gleaner.ledger.JobSummary job) {
+  final QueueAccess queuesOf(JobSnapshot job) {
     return client.servers().queue(job, job.submission().orElseThrow().queues(), Notices.NONE);
   }
 
-  final boolean queuesExist(io.gleaner.ledger.JobSummary job) {
+  final boolean queuesExist(JobSnapshot job) {
     return !(QueueState.read(() -> queuesOf(job)) instanceof QueueState.Deleted);
   }
 

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.submitted.JobRemoval;
 import io.gleaner.coordinator.submitted.SubmittedRetry;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.redis.JobIndex;
@@ -76,7 +77,7 @@ class InterruptedChangesIT extends ClientFixture {
   }
 
   /** Both a deletion and a retry wait for the worker to leave. */
-  private io.gleaner.ledger.JobSummary cancelledWithALiveWorker() {
+  private JobSnapshot cancelledWithALiveWorker() {
     Job job = client.job(name).items(ids(LARGE)).submit();
     try (LedgerCalls ledger = ledgerOf(stored(name))) {
       var _ = ledger.send(new LedgerRequest.Register(Samples.worker("slow")));

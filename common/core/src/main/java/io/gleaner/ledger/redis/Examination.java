@@ -2,7 +2,7 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.Finding;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.WriteConditions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class Examination {
     CompletableFuture<Map<String, String>> info = connection.info();
     CompletableFuture<Map<String, String>> config = connection.config();
     CompletableFuture<List<byte[]>> time = connection.command(redis -> redis.time());
-    CompletableFuture<ServerState> state = ServerStates.read(connection, policy);
+    CompletableFuture<WriteConditions> state = ServerStates.read(connection, policy);
     return connection
         .checkHolds(KEYS.named("job"))
         .thenCompose(here -> CompletableFuture.allOf(info, config, time, state))
@@ -54,7 +54,7 @@ final class Examination {
         });
   }
 
-  static List<Finding> memory(ServerState state) {
+  static List<Finding> memory(WriteConditions state) {
     long used = state.usedBytes();
     long max = state.maxBytes();
     if (max == 0 || used <= NEARLY_FULL * max) {
@@ -68,7 +68,7 @@ final class Examination {
             : Finding.caution(usage + "; Jobs wait when it is full", remedy));
   }
 
-  static List<Finding> disk(ServerState state) {
+  static List<Finding> disk(WriteConditions state) {
     return state.diskError().isEmpty()
         ? List.of()
         : List.of(
@@ -77,7 +77,7 @@ final class Examination {
                 "free some space on its disk (CONFIG GET dir shows the directory)"));
   }
 
-  private static List<Finding> replicas(ServerState state, int wantedByBarrier) {
+  private static List<Finding> replicas(WriteConditions state, int wantedByBarrier) {
     if (!state.lacksReplicas()) {
       return List.of();
     }

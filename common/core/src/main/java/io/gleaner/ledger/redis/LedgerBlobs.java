@@ -5,7 +5,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.retry.FailurePolicy;

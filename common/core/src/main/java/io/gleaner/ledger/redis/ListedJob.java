@@ -2,6 +2,7 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.lettuce.core.KeyValue;
@@ -18,8 +19,8 @@ import java.util.stream.Stream;
  * @param spec empty if another version of Gleaner has stored the Job, or if the spec is damaged
  * @param reason why the Job has failed; otherwise empty
  * @param failed the number of dead letters
- * @param createdAt see {@link io.gleaner.ledger.JobSummary#createdAt}
- * @param endedAt see {@link io.gleaner.ledger.JobSummary#endedAt}
+ * @param createdAt see {@link JobSnapshot#createdAt}
+ * @param endedAt see {@link JobSnapshot#endedAt}
  * @param awaitsCallback whether the Job has ended, and an {@code onEnd} has yet to return for it
  */
 public record ListedJob(

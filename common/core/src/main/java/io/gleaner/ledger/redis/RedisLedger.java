@@ -6,17 +6,17 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.FailingHost;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.SubmittedInput;
+import io.gleaner.ledger.WriteConditions;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.KeyValue;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   }
 
   @Override
-  public CompletionStage<ServerState> serverState() {
+  public CompletionStage<WriteConditions> serverState() {
     return link.call(it -> ServerStates.read(it, link.options.durability()));
   }
 
@@ -147,14 +147,14 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   }
 
   @Override
-  public Optional<JobSummary> summary() {
+  public Optional<JobSnapshot> summary() {
     ReplyFields in = read(new ScriptCall(LuaScript.SUMMARY, ""));
     long now = in.number() / 1_000;
     if (in.text().equals("none")) {
       return Optional.empty();
     }
     return Optional.of(
-        new JobSummary(
+        new JobSnapshot(
             job,
             in.text(),
             in.number(),
@@ -223,7 +223,7 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */
-  private static Optional<JobSummary.RegisteredWorker> worker(ReplyFields in) {
+  private static Optional<JobSnapshot.RegisteredWorker> worker(ReplyFields in) {
     String id = in.text();
     byte[] record = in.blob();
     long leases = in.number();

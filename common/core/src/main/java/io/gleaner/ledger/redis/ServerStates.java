@@ -1,13 +1,13 @@
 package io.gleaner.ledger.redis;
 
-import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.WriteConditions;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a {@link ServerState} from INFO, which Redis answers even while it refuses writes. */
+/** Reads a {@link WriteConditions} from INFO, which Redis answers even while it refuses writes. */
 final class ServerStates {
   /** INFO has this field only if min-replicas-to-write is set, but does not show that setting. */
   private static final String GOOD_REPLICAS = "min_slaves_good_slaves";
@@ -30,7 +30,7 @@ final class ServerStates {
   private ServerStates() {}
 
   /** Asks the server. A further command is sent only if INFO leaves a problem in doubt. */
-  static CompletableFuture<ServerState> read(Connection connection, DurabilityPolicy policy) {
+  static CompletableFuture<WriteConditions> read(Connection connection, DurabilityPolicy policy) {
     return connection
         .info()
         .thenCompose(info ->
@@ -65,7 +65,7 @@ final class ServerStates {
             (pong, error) -> RedisErrors.isDiskError(error) ? "it cannot save its snapshot" : "");
   }
 
-  static ServerState of(
+  static WriteConditions of(
       Map<String, String> info, DurabilityPolicy policy, int minReplicas, String diskError) {
     long max = number(info, "maxmemory");
     long used = number(info, "used_memory") - number(info, "mem_not_counted_for_evict");
@@ -74,7 +74,7 @@ final class ServerStates {
     boolean refusesWrites = good < minReplicas;
     int forBarrier = policy.wanted(Replicas.countOnline(info));
     int responsive = Replicas.countResponsive(info);
-    return new ServerState(
+    return new WriteConditions(
         max > 0 && used > max - margin && !canEvict(info),
         used,
         max,

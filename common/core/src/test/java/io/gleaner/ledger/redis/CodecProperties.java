@@ -14,7 +14,7 @@ import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.ledger.Specs;

@@ -3,7 +3,7 @@ package io.gleaner.ledger.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.failure.Finding;
-import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.WriteConditions;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,8 +24,8 @@ class ExaminationTest {
 
   @Test
   void aFileThatCannotBeWrittenIsTold() {
-    assertThat(Examination.disk(ServerState.HEALTHY)).isEmpty();
-    assertThat(Examination.disk(new ServerState(false, 0, 0, "it cannot write", 0, 0, 0)))
+    assertThat(Examination.disk(WriteConditions.HEALTHY)).isEmpty();
+    assertThat(Examination.disk(new WriteConditions(false, 0, 0, "it cannot write", 0, 0, 0)))
         .singleElement()
         .extracting(Finding::remedy)
         .asString()
@@ -63,7 +63,7 @@ class ExaminationTest {
     return Examination.memory(state(Map.of("maxmemory", "1000", "used_memory", used)));
   }
 
-  private static ServerState state(Map<String, String> info) {
+  private static WriteConditions state(Map<String, String> info) {
     return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0, "");
   }
 }

@@ -12,7 +12,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.HostRecord;
 import io.gleaner.ledger.ItemHistory;
 import io.gleaner.ledger.ItemHistory.Suspicion;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Lease;
 import io.gleaner.ledger.LedgerState;

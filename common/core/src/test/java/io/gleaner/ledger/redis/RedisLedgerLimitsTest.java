@@ -15,7 +15,7 @@ import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.Grant;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
 import io.lettuce.core.AclSetuserArgs;
@@ -81,7 +81,7 @@ class RedisLedgerLimitsTest extends OwnRedis {
     redis.configSet("maxmemory", "1");
     assertThat(failure(ledger.send(both))).hasMessageContaining("out of memory");
     redis.configSet("maxmemory", "0");
-    JobSummary job = ledger.summary().orElseThrow();
+    JobSnapshot job = ledger.summary().orElseThrow();
     assertThat(job.done()).isZero();
     assertThat(job.leased()).isOne();
     assertThat(redis.zcard("gleaner:{" + JOB + "}:grants")).isOne();

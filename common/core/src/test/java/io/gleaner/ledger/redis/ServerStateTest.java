@@ -7,9 +7,9 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.ledger.WriteConditions;
 import io.lettuce.core.KillArgs;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +26,7 @@ class ServerStateTest extends OwnRedis {
     join(ledger.barrier());
     redis.configSet("maxmemory", "100000");
 
-    ServerState state = readAnew("");
+    WriteConditions state = readAnew("");
     assertThat(state.memoryFull()).isTrue();
     assertThat(state.maxBytes()).isEqualTo(100_000).isLessThan(state.usedBytes());
 
@@ -54,7 +54,7 @@ class ServerStateTest extends OwnRedis {
   void replicasAreWantedByTheBarrierOrByTheServer() {
     assertThat(readAnew("").lacksReplicas()).isFalse();
     assertThat(readAnew("?durability=replicas:1"))
-        .extracting(ServerState::replicasWanted, ServerState::replicasOnline)
+        .extracting(WriteConditions::replicasWanted, WriteConditions::replicasOnline)
         .containsExactly(1, 0);
     redis.configSet("min-replicas-to-write", "2");
     assertThat(readAnew("").replicasWanted()).isEqualTo(2);
@@ -100,13 +100,13 @@ class ServerStateTest extends OwnRedis {
     assertThat(join(WaitingWorker.read(ledger.streams(), 31_000))).isEmpty();
   }
 
-  private static ServerState atTheLimit(String policy, String keys) {
+  private static WriteConditions atTheLimit(String policy, String keys) {
     Map<String, String> info =
         Map.of("maxmemory", "1000", "used_memory", "990", "maxmemory_policy", policy, "db0", keys);
     return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0, "");
   }
 
-  private ServerState readAnew(String query) {
+  private WriteConditions readAnew(String query) {
     try (RedisLedger reader = RedisLedgers.connect(URI.create(server.uri() + query), JOB, "r")) {
       assertThat(reader.summary()).isPresent();
       return join(reader.serverState());

@@ -16,11 +16,11 @@ import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.spi.CarriedError;
 import io.gleaner.coordinator.spi.JobHandle;
 import io.gleaner.coordinator.spi.ResultBatches;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
@@ -81,14 +81,14 @@ final class AttachedJob implements JobHandle {
   }
 
   @Override
-  public JobSummary summary() {
+  public JobSnapshot summary() {
     return ask(job -> job.session().withLaterRound(job.session().summary()));
   }
 
   @Override
-  public Optional<Standstill> standstill() {
+  public Optional<StandstillReport> standstill() {
     requireOpen();
-    List<Optional<Standstill>> answers = new ArrayList<>();
+    List<Optional<StandstillReport>> answers = new ArrayList<>();
     // Attaching would wait for a Redis that refuses writes, which is one of the causes.
     locator.reading().use(name, servers -> answers.add(servers.diagnose(closed)));
     return answers.getLast();
@@ -147,11 +147,11 @@ final class AttachedJob implements JobHandle {
   }
 
   @Override
-  public Optional<JobSummary> await(Duration timeout) throws InterruptedException {
+  public Optional<JobSnapshot> await(Duration timeout) throws InterruptedException {
     StopSignal stop = new StopSignal(timeout);
     waits.add(stop);
     try {
-      Optional<JobSummary> end = follow(stop);
+      Optional<JobSnapshot> end = follow(stop);
       if (end.isPresent()) {
         return end;
       }
@@ -170,9 +170,9 @@ final class AttachedJob implements JobHandle {
     return Optional.empty();
   }
 
-  private Optional<JobSummary> follow(StopSignal stop) {
+  private Optional<JobSnapshot> follow(StopSignal stop) {
     requireOpen();
-    List<JobSummary> ends = new ArrayList<>();
+    List<JobSnapshot> ends = new ArrayList<>();
     Consumer<JobServers> work =
         servers -> {
           var cancelled = new LaterRounds(servers).await(servers.own() ? closed : stop);
@@ -195,7 +195,7 @@ final class AttachedJob implements JobHandle {
     return ends.stream().findFirst();
   }
 
-  private Optional<JobSummary> awaitEnd(JobAttachment job, StopSignal stop) {
+  private Optional<JobSnapshot> awaitEnd(JobAttachment job, StopSignal stop) {
     var end = job.watch(workers(), stop, (state, total) -> {});
     if (!end.view().isOver()) {
       return Optional.empty();

@@ -159,7 +159,7 @@ final class JobStart {
         description,
         plan,
         JobSpec.DEFAULT_BACKOFF_LIMIT,
-        job -> InProcessWorker.of(job, handling, own));
+        job -> InProcessWorker.hosting(job, handling, own));
   }
 
   private WorkerBackend backend(JobDescription description) {

@@ -34,7 +34,7 @@ import io.gleaner.coordinator.spi.CarriedError;
 import io.gleaner.coordinator.spi.Items;
 import io.gleaner.coordinator.spi.JobHandle;
 import io.gleaner.coordinator.spi.ResultBatches;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
@@ -42,7 +42,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Provenance;
@@ -118,7 +118,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
       RerunOptions options,
       WorkerBackend backend,
       Runnable afterClose,
-      Consumer<JobSummary> progress) {
+      Consumer<JobSnapshot> progress) {
     CompletableFuture<Throwable> death = new CompletableFuture<>();
     StartedJob job =
         DaemonThreads.supervised(
@@ -162,7 +162,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
       RerunOptions options,
       WorkerBackend backend,
       Runnable afterClose,
-      Consumer<JobSummary> progress,
+      Consumer<JobSnapshot> progress,
       CompletableFuture<Throwable> death) {
     Caller caller = locator.caller();
     JobName name = given != null ? given : JobName.generate();
@@ -274,7 +274,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
   }
 
   /** Throws if a complete Job's results {@linkplain Provenance#needsChoice need a choice}. */
-  static void requireSameWork(JobSession session, JobSummary end) {
+  static void requireSameWork(JobSession session, JobSnapshot end) {
     Provenance work = session.provenance();
     GleanerException.refuseIf(
         end.view().phase() == Phase.COMPLETE && work.needsChoice(end.spec()),
@@ -294,12 +294,12 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
   }
 
   @Override
-  public JobSummary summary() {
+  public JobSnapshot summary() {
     return session().summary();
   }
 
   @Override
-  public Optional<Standstill> standstill() {
+  public Optional<StandstillReport> standstill() {
     return run.standstills().diagnose(session().summary());
   }
 
@@ -340,7 +340,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
   }
 
   @Override
-  public Optional<JobSummary> await(Duration timeout) throws InterruptedException {
+  public Optional<JobSnapshot> await(Duration timeout) throws InterruptedException {
     requireOpen();
     try {
       return writer().await(timeout) ? Optional.of(summary()) : Optional.empty();
@@ -465,7 +465,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
     private final JobSession session;
     private final Rerun rerun;
     private final RerunOptions.Mode mode;
-    private final Consumer<JobSummary> progress;
+    private final Consumer<JobSnapshot> progress;
     private volatile String workerError = "";
 
     Owner(
@@ -475,7 +475,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
         JobSession session,
         Rerun rerun,
         RerunOptions.Mode mode,
-        Consumer<JobSummary> progress) {
+        Consumer<JobSnapshot> progress) {
       this.rerun = rerun;
       this.mode = mode;
       this.caller = caller;
@@ -521,7 +521,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
     }
 
     @Override
-    public void progress(JobSummary job, OptionalLong total) {
+    public void progress(JobSnapshot job, OptionalLong total) {
       progress.accept(job);
     }
 

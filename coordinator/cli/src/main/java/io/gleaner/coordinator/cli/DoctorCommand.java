@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.doctor.Checks;
-import io.gleaner.coordinator.doctor.Machine;
+import io.gleaner.coordinator.doctor.MachineChecks;
 import io.gleaner.coordinator.doctor.QueuePolicies;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
@@ -53,11 +53,11 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    look("Java " + System.getProperty("java.version"), () -> Machine.java(context.env()));
+    look("Java " + System.getProperty("java.version"), () -> MachineChecks.java(context.env()));
     // A missing class archive only makes starts slower, so it does not count as a problem.
     wrong = 0;
-    look("limits of this process", Machine::limits);
-    look("state folder", () -> Machine.room(folder().create().path()));
+    look("limits of this process", MachineChecks::limits);
+    look("state folder", () -> MachineChecks.room(folder().create().path()));
     int before = wrong;
     Optional<Endpoints> servers = endpoints();
     servers.ifPresent(given -> {

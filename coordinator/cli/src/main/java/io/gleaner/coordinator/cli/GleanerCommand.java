@@ -1,5 +1,10 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.coordinator.applied.display.Description;
+import io.gleaner.coordinator.applied.display.Tree;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.objects.WorkerRecord;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.kubectl.CreateCommand;
@@ -10,11 +15,6 @@ import io.gleaner.coordinator.cli.manage.AttachedOverview;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.service.display.Description;
-import io.gleaner.coordinator.service.display.Tree;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.watch.page.HtmlReport;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ExitCode;

@@ -2,17 +2,17 @@ package io.gleaner.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.applied.objects.Json;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.MemoryStore;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.objects.StoredObject.Deletion;
+import io.gleaner.coordinator.applied.objects.WorkerRecord;
+import io.gleaner.coordinator.applied.objects.WorkerStore.LeadReply.Leading;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.controller.job.CompletionSlot;
-import io.gleaner.coordinator.service.objects.Json;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.MemoryStore;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
-import io.gleaner.coordinator.service.objects.WorkerRecord;
-import io.gleaner.coordinator.service.objects.WorkerStore.LeadReply.Leading;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.manifest.ManifestReader;
 import io.gleaner.coordinator.cli.kubectl.ManifestFiles;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.manifest.ManifestReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

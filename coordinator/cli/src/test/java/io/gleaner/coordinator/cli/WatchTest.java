@@ -2,11 +2,11 @@ package io.gleaner.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.MemoryStore;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.control.ControlPlane;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.MemoryStore;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -2,15 +2,15 @@ package io.gleaner.coordinator.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.coordinator.applied.manifest.ManifestReader;
+import io.gleaner.coordinator.applied.manifest.ManifestReader.ManifestFile;
+import io.gleaner.coordinator.applied.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ParallelOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.service.manifest.ManifestReader;
-import io.gleaner.coordinator.service.manifest.ManifestReader.ManifestFile;
-import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.ByteArrayOutputStream;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.service.redis.RedisStore;
+import io.gleaner.coordinator.applied.redis.RedisStore;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisKeyspace;

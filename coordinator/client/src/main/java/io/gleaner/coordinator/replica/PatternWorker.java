@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.replica;
 
 import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.submitted.JobPattern;
 import io.gleaner.coordinator.submitted.JobWatcher;
 import io.gleaner.coordinator.submitted.SharedServers;
@@ -9,7 +9,7 @@ import io.gleaner.coordinator.submitted.Upkeep;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.jvm.RestartedTask;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.worker.hosted.Hosting;
 import io.gleaner.worker.hosted.JobLine;
@@ -40,7 +40,7 @@ public final class PatternWorker implements ServingWorker {
   private final Upkeep upkeep;
   private final JobWatcher watcher;
   private final Upkeep.Listener listener;
-  private volatile Map<String, Standstill> blocked = Map.of();
+  private volatile Map<String, StandstillReport> blocked = Map.of();
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
 
@@ -91,12 +91,12 @@ public final class PatternWorker implements ServingWorker {
 
   /** The worker knows these without the ledger, so also for a Job that has been deleted. */
   private void reportBlockedHandlers() {
-    Map<String, Standstill> known = standstills();
-    Map<String, Standstill> found = new HashMap<>();
+    Map<String, StandstillReport> known = standstills();
+    Map<String, StandstillReport> found = new HashMap<>();
     line.blocked().forEach((job, attempt) -> found.put(job, blockedBy(job, attempt)));
     blocked = found;
     found.forEach((job, standstill) -> {
-      Standstill before = known.get(job);
+      StandstillReport before = known.get(job);
       if (before == null || before.cause() != standstill.cause()) {
         LOG.warn("Job {} stands still: {}", job, standstill.message());
         listener.stoodStill(job, standstill);
@@ -104,8 +104,8 @@ public final class PatternWorker implements ServingWorker {
     });
   }
 
-  private static Standstill blockedBy(String job, String attempt) {
-    return new Standstill(
+  private static StandstillReport blockedBy(String job, String attempt) {
+    return new StandstillReport(
         Cause.WORKER_ERROR,
         "a handler of job %s keeps its slot, and the Job from ending, until it returns or this replica is restarted: %s"
             .formatted(job, WorkerInfo.errorText(attempt)));
@@ -136,8 +136,8 @@ public final class PatternWorker implements ServingWorker {
   }
 
   /** Returns the Jobs that stand still, by name. */
-  public SortedMap<String, Standstill> standstills() {
-    SortedMap<String, Standstill> all = new TreeMap<>(watcher.standstills());
+  public SortedMap<String, StandstillReport> standstills() {
+    SortedMap<String, StandstillReport> all = new TreeMap<>(watcher.standstills());
     all.putAll(blocked);
     return all;
   }
@@ -156,7 +156,7 @@ public final class PatternWorker implements ServingWorker {
 
   private record LineSlots(JobLine line) implements JobWatcher.Slots {
     @Override
-    public void offer(JobSummary job, boolean isReachable) {
+    public void offer(JobSnapshot job, boolean isReachable) {
       line.offer(job, isReachable);
     }
 

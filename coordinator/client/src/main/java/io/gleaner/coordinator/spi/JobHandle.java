@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.spi;
 
 import io.gleaner.coordinator.job.session.RateChange;
-import io.gleaner.coordinator.standstill.Standstill;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.coordinator.standstill.StandstillReport;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
 import java.util.List;
@@ -17,9 +17,9 @@ import java.util.function.Function;
 public interface JobHandle extends AutoCloseable {
   String name();
 
-  JobSummary summary();
+  JobSnapshot summary();
 
-  Optional<Standstill> standstill();
+  Optional<StandstillReport> standstill();
 
   /** Returns a new reader of all results, from the first one. */
   ResultBatches results(boolean inInputOrder);
@@ -30,7 +30,7 @@ public interface JobHandle extends AutoCloseable {
   /** Asks the ledger a question about the Job. */
   <T> T read(Function<LedgerReading, T> question);
 
-  Optional<JobSummary> await(Duration timeout) throws InterruptedException;
+  Optional<JobSnapshot> await(Duration timeout) throws InterruptedException;
 
   void suspend();
 

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.spi;
 import io.gleaner.coordinator.input.Until;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.endpoint.ServerUri;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.Settings;
 import io.gleaner.worker.handler.WorkHandler;
@@ -41,7 +41,7 @@ public record JobRequest(
     @Nullable RemotePlace place,
     @Nullable Endpoints servers,
     List<String> workerJavaOptions,
-    Consumer<JobSummary> onProgress,
+    Consumer<JobSnapshot> onProgress,
     Consumer<String> onNotice) {
 
   /** A queue of another program. A value that the caller has not set is null. */

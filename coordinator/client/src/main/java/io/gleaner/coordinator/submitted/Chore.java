@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.submitted;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Submission;
 import java.util.Optional;
@@ -34,7 +34,7 @@ enum Chore {
    *
    * @param stalled whether the Job has items for this worker, of which none starts
    */
-  static Optional<Chore> of(JobSummary job, boolean stalled) {
+  static Optional<Chore> of(JobSnapshot job, boolean stalled) {
     Submission submission = job.submission().orElseThrow();
     boolean hasLeader = !job.leader().isEmpty();
     if (submission.deleting()) {
@@ -57,7 +57,7 @@ enum Chore {
   }
 
   /** Returns whether a worker may claim the Job's end in order to act on it. */
-  static boolean isEndDue(JobSummary job, boolean hasCallback) {
+  static boolean isEndDue(JobSnapshot job, boolean hasCallback) {
     Submission.End end = job.submission().orElseThrow().end();
     return (hasCallback || !end.needsCallback())
         && SharedServers.isVisible(job)
@@ -67,7 +67,7 @@ enum Chore {
   }
 
   /** Returns how much longer an ended Job is kept, or nothing if it is kept for good. */
-  static Optional<Long> millisToKeep(JobSummary job) {
+  static Optional<Long> millisToKeep(JobSnapshot job) {
     long keep = job.submission().orElseThrow().keepMillis();
     return keep == LedgerSpec.UNSET
         ? Optional.empty()
@@ -79,7 +79,7 @@ enum Chore {
     return this == FINISH_DELETION || this == FINISH_RELEASE;
   }
 
-  static boolean isPastDeadline(JobSummary job) {
+  static boolean isPastDeadline(JobSnapshot job) {
     long deadline = job.spec().activeDeadlineMillis();
     return deadline != LedgerSpec.UNSET
         && !job.view().suspended()

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -35,7 +35,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
    * Acts on the end of a Job that was seen to be over, unless another replica does. Returns the
    * request that records how it went.
    */
-  Optional<LedgerRequest> run(JobSummary seen) {
+  Optional<LedgerRequest> run(JobSnapshot seen) {
     String holder = JobSession.newHolder();
     long millis = seen.spec().shortLeaseMillis();
     LedgerRequest claim =
@@ -60,7 +60,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
   }
 
   /** Returns the Job if this replica has the claim of the end that it has seen. */
-  private Optional<JobSummary> claimed(LedgerRequest claim, JobSummary seen, long breaks) {
+  private Optional<JobSnapshot> claimed(LedgerRequest claim, JobSnapshot seen, long breaks) {
     // Redis can have lost the claim only if the connection has broken since.
     return ledger.breaks() == breaks || ledger.send(claim) instanceof LedgerReply.Accepted
         ? ledger
@@ -78,7 +78,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
   }
 
   /** Runs the callback, and returns the request that records how it went. */
-  private LedgerRequest call(JobSummary end, Bytes parameters, String holder) {
+  private LedgerRequest call(JobSnapshot end, Bytes parameters, String holder) {
     int failures = end.submission().orElseThrow().end().failures();
     try {
       if (failures == 0) {
@@ -106,7 +106,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
     }
   }
 
-  private static void announce(JobSummary end) {
+  private static void announce(JobSnapshot end) {
     if (end.view().phase() == Phase.COMPLETE) {
       LOG.info("Job {} is complete: {} succeeded, {} failed.", end.job(), end.done(), end.failed());
     } else {

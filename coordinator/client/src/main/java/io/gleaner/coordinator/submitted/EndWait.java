@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.submitted;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 
@@ -16,9 +16,9 @@ public final class EndWait {
    * Returns once the Job's end is durable and no item runs. Throws if the Job is gone, or the
    * session is stopped.
    */
-  public static JobSummary await(JobSession session) {
+  public static JobSnapshot await(JobSession session) {
     for (int looks = 1; ; looks = Math.min(looks + 1, Short.MAX_VALUE)) {
-      JobSummary job = session.summary();
+      JobSnapshot job = session.summary();
       if (job.submission().isPresent() && job.told()) {
         // A worker has acted on this end, which it does only after a barrier.
         return job;

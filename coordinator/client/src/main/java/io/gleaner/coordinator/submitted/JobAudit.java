@@ -5,11 +5,11 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.Observation;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import java.util.Optional;
@@ -30,10 +30,10 @@ final class JobAudit {
   private final Observation observation = new Observation();
   private final Supplier<QueueAccess> queue;
   private final LostItemsCheck lost;
-  private volatile Optional<Standstill> standstill = Optional.empty();
+  private volatile Optional<StandstillReport> standstill = Optional.empty();
 
   /** Begins to watch a Job in this state. */
-  JobAudit(SharedServers servers, JobSummary job) {
+  JobAudit(SharedServers servers, JobSnapshot job) {
     this.servers = servers;
     long queues = job.submission().orElseThrow().queues();
     this.queue = () -> servers.queue(job, queues, Notices.NONE);
@@ -42,19 +42,19 @@ final class JobAudit {
   }
 
   /** Returns whether no item has ended since this audit began. */
-  boolean appliesTo(JobSummary job) {
+  boolean appliesTo(JobSnapshot job) {
     return !job.ended() && !job.view().suspended() && observation.isUnchanged(job);
   }
 
-  boolean isDue(JobSummary job) {
+  boolean isDue(JobSnapshot job) {
     return observation.isLookDue(job.now());
   }
 
-  Optional<Standstill> standstill() {
+  Optional<StandstillReport> standstill() {
     return standstill;
   }
 
-  void check(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
+  void check(JobSnapshot job, LedgerCalls ledger, Upkeep.Listener listener) {
     observation.note(job, job.now());
     if (!job.hasList()) {
       putBackReturned(job);
@@ -73,7 +73,7 @@ final class JobAudit {
     }
   }
 
-  private void putBackReturned(JobSummary job) {
+  private void putBackReturned(JobSnapshot job) {
     try (QueueAccess access = queue.get()) {
       long moved = access.admin().putBackReturned();
       if (moved > 0) {
@@ -89,14 +89,15 @@ final class JobAudit {
     }
   }
 
-  private void diagnose(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
-    Optional<Standstill> found = observation.diagnose(servers.facts(ledger, job), job, job.now());
+  private void diagnose(JobSnapshot job, LedgerCalls ledger, Upkeep.Listener listener) {
+    Optional<StandstillReport> found =
+        observation.diagnose(servers.facts(ledger, job), job, job.now());
     if (found.map(it -> it.cause() == Cause.NO_WORKER).orElse(job.responsiveWorkers().isEmpty())) {
       // The Job is only between two turns, which says nothing about what the last one has found.
       return;
     }
     if (found.isPresent()
-        && !found.map(Standstill::cause).equals(standstill.map(Standstill::cause))) {
+        && !found.map(StandstillReport::cause).equals(standstill.map(StandstillReport::cause))) {
       // A pause is what the Job's own rule asks for.
       LOG.atLevel(found.get().cause() == Cause.PAUSED ? Level.INFO : Level.WARN)
           .log("Job {} stands still: {}", job.job(), found.get().message());

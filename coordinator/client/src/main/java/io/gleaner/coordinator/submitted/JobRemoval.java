@@ -3,7 +3,7 @@ package io.gleaner.coordinator.submitted;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param ledger a ledger that names the uid of {@code job}
  */
-public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary job) {
+public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSnapshot job) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration OTHER_DELETER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -59,7 +59,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
    * are those of {@link #delete}.
    */
   boolean finish(boolean waits, Runnable waiting) {
-    for (Optional<JobSummary> now = current(); now.isPresent(); now = current()) {
+    for (Optional<JobSnapshot> now = current(); now.isPresent(); now = current()) {
       if (!now.get().submission().orElseThrow().deleting()) {
         // A crash of Redis has lost the mark.
         return false;
@@ -106,12 +106,12 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
     }
   }
 
-  private static List<Long> retiredQueues(Optional<JobSummary> job) {
-    return job.flatMap(JobSummary::submission).map(Submission::retiredQueues).orElse(List.of());
+  private static List<Long> retiredQueues(Optional<JobSnapshot> job) {
+    return job.flatMap(JobSnapshot::submission).map(Submission::retiredQueues).orElse(List.of());
   }
 
   /** Returns whether no item of an ended Job runs, and its workers have left. */
-  static boolean hasStopped(JobSummary job) {
+  static boolean hasStopped(JobSnapshot job) {
     // No worker has ever seen a Job that is not sealed.
     return job.total() < 0 || (job.view().isOver() && !job.hasLiveWorkers());
   }
@@ -138,8 +138,8 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
     }
   }
 
-  private static boolean uses(Optional<JobSummary> job, long queues) {
-    return job.flatMap(JobSummary::submission).filter(it -> it.queues() == queues).isPresent();
+  private static boolean uses(Optional<JobSnapshot> job, long queues) {
+    return job.flatMap(JobSnapshot::submission).filter(it -> it.queues() == queues).isPresent();
   }
 
   private void deleteQueues(long queues) {
@@ -156,7 +156,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
     return new JobIndex.Entry(job.job(), job.uid());
   }
 
-  private Optional<JobSummary> current() {
+  private Optional<JobSnapshot> current() {
     return ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(job.uid()));
   }
 }

@@ -3,12 +3,12 @@ package io.gleaner.coordinator.submitted;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.LedgerCalls;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.jvm.RestartedTask;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.PlaceInLine;
@@ -78,7 +78,7 @@ public final class JobWatcher {
   /** The part of a worker that runs items. */
   public interface Slots {
     /** Gives the latest state of a Job, and whether the server that has its items answers. */
-    void offer(JobSummary job, boolean isReachable);
+    void offer(JobSnapshot job, boolean isReachable);
 
     /** Says that a Job is gone, or needs nothing more. */
     void withdraw(String uid);
@@ -182,8 +182,8 @@ public final class JobWatcher {
   }
 
   /** Returns the Jobs that stand still, by name. */
-  public SortedMap<String, Standstill> standstills() {
-    SortedMap<String, Standstill> found = new TreeMap<>();
+  public SortedMap<String, StandstillReport> standstills() {
+    SortedMap<String, StandstillReport> found = new TreeMap<>();
     jobs.values()
         .forEach(job ->
             job.progress.standstill().ifPresent(it -> found.put(job.entry.entry().job(), it)));
@@ -326,7 +326,8 @@ public final class JobWatcher {
       forget(uid);
       return;
     }
-    Optional<JobSummary> job = servers.read(entry.entry().job()).filter(it -> it.uid().equals(uid));
+    Optional<JobSnapshot> job =
+        servers.read(entry.entry().job()).filter(it -> it.uid().equals(uid));
     if (job.isPresent()) {
       watched.hasExisted = true;
 
@@ -359,7 +360,7 @@ public final class JobWatcher {
   /**
    * Reserves a Job's end for workers with a callback, and shows that one is ready while it waits.
    */
-  private void offerCallback(JobSummary job, long nanosBetweenLooks) {
+  private void offerCallback(JobSnapshot job, long nanosBetweenLooks) {
     Submission.End end = job.submission().orElseThrow().end();
     long since = Math.max(job.endedAt(), Math.max(end.claimedUntil(), end.callbackUntil()));
     boolean waits = job.ended() && job.now() - since >= NOTE_INTERVAL_MILLIS / 2;
@@ -375,7 +376,7 @@ public final class JobWatcher {
   }
 
   /** Keeps those who watch a Job from reporting that it has no worker. */
-  private void noteWaiting(Watched watched, JobSummary job, long nanosBetweenLooks) {
+  private void noteWaiting(Watched watched, JobSnapshot job, long nanosBetweenLooks) {
     if (Math.abs(job.now() - watched.notedAt) < NOTE_INTERVAL_MILLIS) {
       return;
     }

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.submitted;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
@@ -14,7 +14,7 @@ import io.gleaner.notation.JobName;
  */
 public record KnownJob(JobName name, LedgerSpec spec, LedgerReply.Opened opened, Bytes parameters) {
   /** Describes a Job that has been read. */
-  public KnownJob(JobSummary job, Bytes parameters) {
+  public KnownJob(JobSnapshot job, Bytes parameters) {
     this(new JobName(job.job()), job.spec(), JobSession.opened(job), parameters);
   }
 

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.submitted;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ColumnRecord;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.Submission;
@@ -40,7 +40,7 @@ public record Order(
   }
 
   /** Throws unless an existing Job has these parameters and, for a collection, these items. */
-  void requireSameAs(JobSummary existing, SubmittedInput input) {
+  void requireSameAs(JobSnapshot existing, SubmittedInput input) {
     GleanerException.refuseIf(
         !treeOf(parameters).equals(treeOf(input.parameters()))
             && !equalsParameters.test(input.parameters()),

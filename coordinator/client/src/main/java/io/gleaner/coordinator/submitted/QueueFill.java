@@ -7,7 +7,7 @@ import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.JobIndex;
@@ -24,7 +24,7 @@ final class QueueFill {
   private final SharedServers servers;
   private final Order order;
   private final RetryLoop retry;
-  private Optional<JobSummary> withQueues = Optional.empty();
+  private Optional<JobSnapshot> withQueues = Optional.empty();
 
   QueueFill(SharedServers servers, Order order, RetryLoop retry) {
     this.servers = servers;
@@ -33,7 +33,7 @@ final class QueueFill {
   }
 
   /** Returns the Job as it was when it had got its queues, if it has come so far. */
-  Optional<JobSummary> withQueues() {
+  Optional<JobSnapshot> withQueues() {
     return withQueues;
   }
 
@@ -45,7 +45,7 @@ final class QueueFill {
     // A worker removes an entry whose Job is long in coming.
     retry.insistOn(
         () -> servers.index().addDurably(new JobIndex.Entry(order.job().value(), session.uid())));
-    JobSummary job = openQueues(session);
+    JobSnapshot job = openQueues(session);
     withQueues = Optional.of(job);
     long breaks = session.calls().breaks();
     Runnable record =
@@ -61,8 +61,8 @@ final class QueueFill {
     return JobSession.opened(job);
   }
 
-  private static JobSummary openQueues(JobSession session) {
-    JobSummary job =
+  private static JobSnapshot openQueues(JobSession session) {
+    JobSnapshot job =
         session.durably(() -> {
           var _ = session.asLeader(LedgerRequest.OpenQueues::new);
           return session.summary();
@@ -73,7 +73,7 @@ final class QueueFill {
     return job;
   }
 
-  private void publish(JobSession session, JobSummary job, HandedOverItems.Pass list) {
+  private void publish(JobSession session, JobSnapshot job, HandedOverItems.Pass list) {
     long queues = job.submission().orElseThrow().queues();
     try (QueueAccess queue = servers.queue(job, queues, retry.notices())) {
       retry.insist(queue.admin()::create);

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.JobIndex;
@@ -89,7 +89,7 @@ public final class SharedServers implements AutoCloseable {
   }
 
   /** Reads the Job of a name, without retrying. */
-  public Optional<JobSummary> read(String job) {
+  public Optional<JobSnapshot> read(String job) {
     try (RedisLedger ledger = ledgers.ledger(job, "")) {
       return ledger.summary();
     }
@@ -107,7 +107,7 @@ public final class SharedServers implements AutoCloseable {
   }
 
   /** Returns false for a submitted Job whose list is incomplete, or that is being deleted. */
-  public static boolean isVisible(JobSummary job) {
+  public static boolean isVisible(JobSnapshot job) {
     return job.submission().map(it -> job.total() >= 0 && !it.deleting()).orElse(true);
   }
 
@@ -116,14 +116,14 @@ public final class SharedServers implements AutoCloseable {
    *
    * @param answered is run after each reply
    */
-  public List<JobSummary> list(JobPattern pattern, int limit, RetryLoop retry, Runnable answered) {
+  public List<JobSnapshot> list(JobPattern pattern, int limit, RetryLoop retry, Runnable answered) {
     if (pattern.isName()) {
       return retry.insist(() -> read(pattern.text())).stream()
           .filter(job -> job.submission().isPresent() && isVisible(job))
           .limit(limit)
           .toList();
     }
-    List<JobSummary> jobs = new ArrayList<>();
+    List<JobSnapshot> jobs = new ArrayList<>();
     for (long next = Long.MAX_VALUE; next > 0 && jobs.size() < limit; ) {
       long before = next;
       JobIndex.Page page = retry.insist(() -> index().newestBefore(before));
@@ -142,11 +142,11 @@ public final class SharedServers implements AutoCloseable {
       }
       next = page.isFull() ? page.lastStamp() : 0;
     }
-    jobs.sort(Comparator.comparingLong(JobSummary::createdAt).reversed());
+    jobs.sort(Comparator.comparingLong(JobSnapshot::createdAt).reversed());
     return List.copyOf(jobs);
   }
 
-  private List<JobSummary> readVisible(List<JobIndex.Entry> entries) {
+  private List<JobSnapshot> readVisible(List<JobIndex.Entry> entries) {
     return entries.stream()
         .gather(
             Gatherers.mapConcurrent(
@@ -165,7 +165,7 @@ public final class SharedServers implements AutoCloseable {
   }
 
   /** Returns a session with a Job that has been read, which the caller closes. */
-  public JobSession session(JobSummary job, RetryLoop retry) {
+  public JobSession session(JobSnapshot job, RetryLoop retry) {
     return JobSession.of(ledger(job.job(), job.uid(), retry), job, JobSession.newHolder());
   }
 
@@ -176,19 +176,19 @@ public final class SharedServers implements AutoCloseable {
   }
 
   /** Returns the reader of the facts that explain to a Java program why a Job stands still. */
-  public FactReader facts(LedgerCalls ledger, JobSummary job) {
+  public FactReader facts(LedgerCalls ledger, JobSnapshot job) {
     return new FactReader(ledger, () -> queueState(job), found -> "", FrontEnd.JAVA);
   }
 
   /** Returns what the queue of a Job of any kind holds. It does not throw. */
-  public QueueState queueState(JobSummary job) {
+  public QueueState queueState(JobSnapshot job) {
     return job.queueSuffix()
         .map(suffix -> QueueState.read(() -> queue(job.job(), suffix, Notices.NONE)))
         .orElseGet(QueueState.NotRead::new);
   }
 
   /** Returns the queues of a submitted Job that have this id. */
-  public QueueAccess queue(JobSummary job, long queues, Notices notices) {
+  public QueueAccess queue(JobSnapshot job, long queues, Notices notices) {
     return queue(job.job(), Submission.queueSuffix(job.uid(), queues), notices);
   }
 

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -39,7 +39,7 @@ public final class SubmittedRetry {
   private final Runnable progressed;
 
   /** The ids of the queues that this process has declared, each with the Job as it was then. */
-  private final Map<Long, JobSummary> declared = new HashMap<>();
+  private final Map<Long, JobSnapshot> declared = new HashMap<>();
 
   /**
    * Prepares a retry. The session keeps the Job's lead afterwards, until it is closed.
@@ -62,7 +62,7 @@ public final class SubmittedRetry {
   }
 
   private String putBack(List<Long> indexes) {
-    JobSummary before = session.summary();
+    JobSnapshot before = session.summary();
     GleanerException.refuseIf(
         !SharedServers.isVisible(before),
         "Job %s is still being submitted, or is being deleted, so it has nothing to retry."
@@ -148,7 +148,7 @@ public final class SubmittedRetry {
 
   /** Declares the Job's present queues, if it has any, and uses them. */
   private void withQueues(Consumer<QueueAccess> use) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     Submission submission = job.submission().orElseThrow();
     if (submission.hasQueues()) {
       declared.put(submission.queues(), job);

@@ -9,7 +9,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -53,7 +53,7 @@ public final class Submitter {
   public Outcome submit() {
     String uid = "";
     for (int tries = 0; ; ) {
-      Optional<JobSummary> found = retry.insist(() -> servers.read(order.job().value()));
+      Optional<JobSnapshot> found = retry.insist(() -> servers.read(order.job().value()));
       Optional<KnownJob> sealed;
       if (found.isEmpty()) {
         uid = UUID.randomUUID().toString();
@@ -71,7 +71,7 @@ public final class Submitter {
    * Returns whether the Job of this name is durably sealed. If not, it waits a moment for its
    * submitter, or removes it if that is gone.
    */
-  private boolean isSealed(JobSummary job) {
+  private boolean isSealed(JobSnapshot job) {
     GleanerException.refuseIf(
         job.submission().isEmpty(),
         "Job %1$s exists, but was not submitted: it was run, filled or applied. Use another name, or first run: gleaner delete %1$s"
@@ -100,7 +100,7 @@ public final class Submitter {
   /**
    * Returns an existing Job unless it has gone meanwhile, and throws if it is not the ordered one.
    */
-  private Optional<KnownJob> adopt(JobSummary job) {
+  private Optional<KnownJob> adopt(JobSnapshot job) {
     try (LedgerCalls ledger = servers.ledger(job.job(), job.uid(), retry)) {
       Optional<SubmittedInput> input =
           ledger.read(LedgerReading::submittedInput).filter(it -> it.uid().equals(job.uid()));
@@ -244,11 +244,11 @@ public final class Submitter {
    *
    * @param withQueues the Job as it was when this process declared its queues, if it has done so
    */
-  private void cleanUp(String uid, Optional<JobSummary> withQueues) {
+  private void cleanUp(String uid, Optional<JobSnapshot> withQueues) {
     boolean interrupted = Thread.interrupted();
     RetryLoop briefly = new RetryLoop(new StopSignal(CLEAN_UP_TIMEOUT), Notices.NONE);
     try (LedgerCalls ledger = servers.ledger(order.job().value(), uid, briefly)) {
-      JobSummary job =
+      JobSnapshot job =
           withQueues
               .or(() -> ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(uid)))
               .orElse(null);

@@ -4,10 +4,10 @@ import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.JobIndex;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,9 +35,9 @@ public final class UnservedJobs implements AutoCloseable {
 
   private final SharedServers servers;
   private final Duration interval;
-  private final BiConsumer<String, Standstill> listener;
+  private final BiConsumer<String, StandstillReport> listener;
   private final Queue<Look> looks = new ArrayDeque<>();
-  private final Map<JobIndex.Entry, Standstill> unserved = new ConcurrentHashMap<>();
+  private final Map<JobIndex.Entry, StandstillReport> unserved = new ConcurrentHashMap<>();
   private final StopSignal closed = new StopSignal();
   private boolean hasThread;
 
@@ -51,7 +51,7 @@ public final class UnservedJobs implements AutoCloseable {
    * @param listener gets the name of each Job that is found to have no worker
    */
   public UnservedJobs(
-      SharedServers servers, Duration interval, BiConsumer<String, Standstill> listener) {
+      SharedServers servers, Duration interval, BiConsumer<String, StandstillReport> listener) {
     this.servers = servers;
     this.interval = interval;
     this.listener = listener;
@@ -69,8 +69,8 @@ public final class UnservedJobs implements AutoCloseable {
   }
 
   /** Returns the Jobs that had no worker at their last look, by name. */
-  public SortedMap<String, Standstill> standstills() {
-    SortedMap<String, Standstill> byName = new TreeMap<>();
+  public SortedMap<String, StandstillReport> standstills() {
+    SortedMap<String, StandstillReport> byName = new TreeMap<>();
     unserved.forEach((job, standstill) -> byName.put(job.job(), standstill));
     return byName;
   }
@@ -100,9 +100,9 @@ public final class UnservedJobs implements AutoCloseable {
   private boolean look(JobIndex.Entry entry) {
 
     try (LedgerCalls ledger = servers.ledger(entry.job(), entry.uid(), RetryLoop.NEVER)) {
-      Optional<JobSummary> job =
+      Optional<JobSnapshot> job =
           ledger.reading().summary().filter(it -> it.uid().equals(entry.uid()) && !it.ended());
-      Optional<Standstill> found = job.flatMap(it -> servers.facts(ledger, it).diagnose(it));
+      Optional<StandstillReport> found = job.flatMap(it -> servers.facts(ledger, it).diagnose(it));
       found
           .filter(it -> it.cause() == Cause.NO_WORKER)
           .ifPresentOrElse(it -> report(entry, it), () -> unserved.remove(entry));
@@ -113,7 +113,7 @@ public final class UnservedJobs implements AutoCloseable {
     }
   }
 
-  private void report(JobIndex.Entry entry, Standstill standstill) {
+  private void report(JobIndex.Entry entry, StandstillReport standstill) {
     if (unserved.put(entry, standstill) == null) {
       LOG.warn("Job {} stands still: {}", entry.job(), standstill.message());
       listener.accept(entry.job(), standstill);

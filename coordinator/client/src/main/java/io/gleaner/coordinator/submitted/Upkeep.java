@@ -6,13 +6,13 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Diagnosis;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
@@ -64,13 +64,13 @@ public final class Upkeep {
     boolean hasCallback();
 
     /** Acts on the durable end of a Job. It is called again if it throws. */
-    void actOnEnd(JobSummary end, Bytes parameters) throws Exception;
+    void actOnEnd(JobSnapshot end, Bytes parameters) throws Exception;
 
     /** Reports an end before the first call of {@link #actOnEnd}. It must not throw. */
-    void ended(JobSummary end, Bytes parameters);
+    void ended(JobSnapshot end, Bytes parameters);
 
     /** Reports that a Job stands still, or does so for another cause. It must not throw. */
-    void stoodStill(String job, Standstill standstill);
+    void stoodStill(String job, StandstillReport standstill);
   }
 
   /** What one worker is doing for one Job. Only the watcher's thread calls its methods. */
@@ -78,7 +78,7 @@ public final class Upkeep {
     private final AtomicBoolean choreRuns = new AtomicBoolean();
     private final AtomicBoolean endRuns = new AtomicBoolean();
     private volatile @Nullable JobAudit audit;
-    private volatile Optional<Standstill> ofEnd = Optional.empty();
+    private volatile Optional<StandstillReport> ofEnd = Optional.empty();
     private volatile JobIndex.@Nullable Stamped settled;
     private volatile long pausedUntilNanos = System.nanoTime();
     private Optional<Chore> lastDue = Optional.empty();
@@ -94,7 +94,7 @@ public final class Upkeep {
     }
 
     /** May be called from any thread. */
-    Optional<Standstill> standstill() {
+    Optional<StandstillReport> standstill() {
       return ofEnd.or(() -> Optional.ofNullable(audit).flatMap(JobAudit::standstill));
     }
   }
@@ -134,7 +134,7 @@ public final class Upkeep {
    *
    * @param entry the Job's entry as it was before {@code job} was read
    */
-  void attend(JobIndex.Stamped entry, JobSummary job, boolean stalled, Progress progress) {
+  void attend(JobIndex.Stamped entry, JobSnapshot job, boolean stalled, Progress progress) {
     JobAudit audit = progress.audit;
     if (audit == null || !audit.appliesTo(job)) {
       audit = stalled ? new JobAudit(servers, job) : null;
@@ -167,13 +167,13 @@ public final class Upkeep {
                 () -> carryOut(chore, entry, job, progress)));
   }
 
-  private static boolean usesBroker(JobSummary job) {
+  private static boolean usesBroker(JobSnapshot job) {
     Submission submission = job.submission().orElseThrow();
     return submission.hasQueues() || !submission.retiredQueues().isEmpty();
   }
 
   /** The barrier that confirms a handled end also allows the Job to be settled or to expire. */
-  private void handleEnd(JobIndex.Stamped entry, JobSummary seen, Progress progress) {
+  private void handleEnd(JobIndex.Stamped entry, JobSnapshot seen, Progress progress) {
     RetryLoop retry = new RetryLoop(stopped, Notices.NONE);
     try (LedgerCalls ledger = servers.ledger(seen.job(), seen.uid(), retry)) {
       LedgerRequest outcome =
@@ -181,7 +181,7 @@ public final class Upkeep {
       if (outcome == null) {
         return;
       }
-      Optional<JobSummary> after =
+      Optional<JobSnapshot> after =
           ledger.durably(() -> {
             var _ = ledger.send(outcome);
             return current(entry, ledger);
@@ -194,8 +194,8 @@ public final class Upkeep {
     }
   }
 
-  private void diagnoseEnd(JobSummary job, Progress progress) {
-    Optional<Standstill> found = Diagnosis.ofEnd(job);
+  private void diagnoseEnd(JobSnapshot job, Progress progress) {
+    Optional<StandstillReport> found = Diagnosis.ofEnd(job);
     boolean isNew = found.isPresent() && progress.ofEnd.isEmpty();
     progress.ofEnd = found;
     if (isNew) {
@@ -205,7 +205,7 @@ public final class Upkeep {
   }
 
   private void begin(
-      Executor pool, AtomicBoolean runs, JobSummary job, Progress progress, Runnable work) {
+      Executor pool, AtomicBoolean runs, JobSnapshot job, Progress progress, Runnable work) {
     if (runs.getAndSet(true)) {
       return;
     }
@@ -226,7 +226,7 @@ public final class Upkeep {
     }
   }
 
-  private void report(JobSummary job, RuntimeException error, Progress progress) {
+  private void report(JobSnapshot job, RuntimeException error, Progress progress) {
     // The watcher reports outages once for all Jobs.
     if (error instanceof StoppedException
         || (error instanceof GleanerException known && known.kind() == ErrorKind.TRANSIENT)) {
@@ -237,7 +237,7 @@ public final class Upkeep {
     }
   }
 
-  private void carryOut(Chore chore, JobIndex.Stamped entry, JobSummary job, Progress progress) {
+  private void carryOut(Chore chore, JobIndex.Stamped entry, JobSnapshot job, Progress progress) {
     StopSignal patience = new StopSignal(CHORE_PATIENCE);
     RetryLoop retry =
         new RetryLoop(pause -> stopped.pause(pause) && !patience.requested(), Notices.NONE);
@@ -279,16 +279,16 @@ public final class Upkeep {
     }
   }
 
-  private static Optional<JobSummary> current(JobIndex.Stamped entry, LedgerCalls ledger) {
+  private static Optional<JobSnapshot> current(JobIndex.Stamped entry, LedgerCalls ledger) {
     return ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(entry.entry().uid()));
   }
 
-  private static boolean isDue(Chore chore, Optional<JobSummary> job) {
+  private static boolean isDue(Chore chore, Optional<JobSnapshot> job) {
     return job.flatMap(it -> Chore.of(it, /* stalled= */ false)).equals(Optional.of(chore));
   }
 
   /** The Job must have been read durably, and after its entry. */
-  private void settleIfDue(JobIndex.Stamped entry, Optional<JobSummary> job, Progress progress) {
+  private void settleIfDue(JobIndex.Stamped entry, Optional<JobSnapshot> job, Progress progress) {
     if (isDue(Chore.SETTLE, job)) {
       job.flatMap(Chore::millisToKeep)
           .ifPresentOrElse(

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.submitted;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
 import io.gleaner.ledger.LedgerState;
@@ -124,7 +124,7 @@ final class ModelCaretaker extends ModelProcess {
 
   /** The worker may have read the Job before its end needed a callback. */
   private boolean beginEnd() {
-    Optional<JobSummary> job = job().filter(it -> Chore.isEndDue(it, /* hasCallback= */ true));
+    Optional<JobSnapshot> job = job().filter(it -> Chore.isEndDue(it, /* hasCallback= */ true));
     generation = world.ledger.generation;
     stamp = 0;
     step = Step.CLAIM_END;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.submitted;
 
 import static io.gleaner.ledger.Submission.NO_QUEUES;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
@@ -151,11 +151,11 @@ abstract class ModelProcess implements Cloneable {
 
   /** Asks for the deletion of the Job, and goes on with it if the ledger accepts. */
   final boolean beginDeletion(BeginDeletion.Cause cause) {
-    Optional<JobSummary> before = job();
+    Optional<JobSnapshot> before = job();
     if (!accepts(new BeginDeletion(cause, generation))) {
       return false;
     }
-    JobSummary job = before.orElseThrow();
+    JobSnapshot job = before.orElseThrow();
     if (cause == BeginDeletion.Cause.ABANDONED) {
       world.require(job.total() < 0, Invariant.SEALED_OR_ABANDONED);
     } else if (cause == BeginDeletion.Cause.EXPIRED) {
@@ -293,7 +293,7 @@ abstract class ModelProcess implements Cloneable {
 
   /** Takes the uid of the Job that a user would find, and returns false if there is none. */
   final boolean find() {
-    uid = world.job().filter(SharedServers::isVisible).map(JobSummary::uid).orElse("");
+    uid = world.job().filter(SharedServers::isVisible).map(JobSnapshot::uid).orElse("");
     return !uid.isEmpty();
   }
 
@@ -305,12 +305,12 @@ abstract class ModelProcess implements Cloneable {
     return send(request) instanceof LedgerReply.Accepted;
   }
 
-  final Optional<JobSummary> job() {
+  final Optional<JobSnapshot> job() {
     return world.job().filter(it -> it.uid().equals(uid));
   }
 
   final Optional<Submission> submission() {
-    return job().flatMap(JobSummary::submission);
+    return job().flatMap(JobSnapshot::submission);
   }
 
   /** Returns this process's part of {@link ModelWorld#fingerprint}. */

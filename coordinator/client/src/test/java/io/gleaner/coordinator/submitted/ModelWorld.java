@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.submitted;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRules;
@@ -104,7 +104,7 @@ final class ModelWorld {
     return applied.reply();
   }
 
-  Optional<JobSummary> job() {
+  Optional<JobSnapshot> job() {
     return MemoryLedger.summaryOf(ledger, redis);
   }
 
@@ -124,7 +124,7 @@ final class ModelWorld {
   }
 
   /** A small list is sealed before its entry is certain, so it has one only once it is promised. */
-  boolean needsEntry(JobSummary job) {
+  boolean needsEntry(JobSnapshot job) {
     return !job.hasList() || promised.contains(job.uid());
   }
 
@@ -194,7 +194,7 @@ final class ModelWorld {
 
   private void print(LedgerState state, List<Long> ids, StringBuilder out) {
     out.append(state.tombstone == null ? "" : state.tombstone.uid()).append('(');
-    JobSummary job = MemoryLedger.summaryOf(state, redis).orElse(null);
+    JobSnapshot job = MemoryLedger.summaryOf(state, redis).orElse(null);
     if (job != null) {
       Submission submission = job.submission().orElseThrow();
       out.append(job.uid()).append(job.generation()).append(job.view().phase());

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.submitted;
 
 import io.gleaner.coordinator.submitted.ModelProcess.Shared;
 import io.gleaner.coordinator.submitted.Scenario.Feature;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRules;
 import io.gleaner.ledger.Submission;
 import java.util.ArrayDeque;
@@ -148,7 +148,7 @@ final class SubmissionModel {
     }
   }
 
-  private static void check(ModelWorld world, JobSummary job) {
+  private static void check(ModelWorld world, JobSnapshot job) {
     Submission submission = job.submission().orElseThrow();
     String messages = world.queues.getOrDefault(world.queue(submission.queues()), "");
     world.require(messages.isEmpty() || messages.equals(job.uid()), Invariant.NO_FOREIGN_ITEM);
@@ -183,7 +183,7 @@ final class SubmissionModel {
         || world.index.keySet().stream().anyMatch(world::isDue)) {
       return false;
     }
-    JobSummary job = world.job().orElse(null);
+    JobSnapshot job = world.job().orElse(null);
     boolean isVisible = job != null && SharedServers.isVisible(job);
     // A cancelled Job keeps its unfinished item for a retry.
     long kept = job != null && isVisible && job.unfinished() > 0 ? world.ledger.queues : 0;

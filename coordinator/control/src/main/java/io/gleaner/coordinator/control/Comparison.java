@@ -28,7 +28,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,7 +202,7 @@ record Comparison(
   }
 
   private boolean wasInterrupted() {
-    JobSummary job = session == null ? null : session.summary();
+    JobSnapshot job = session == null ? null : session.summary();
     return job != null && job.total() != job.done() + job.failed();
   }
 
@@ -210,7 +210,7 @@ record Comparison(
    * Returns the marks of the redo that this run must continue. There are none if the last run has
    * completed the Job, or if it ended with failures and this run asks for no redo.
    */
-  private Set<String> begunRedo(JobSummary job) {
+  private Set<String> begunRedo(JobSnapshot job) {
     boolean delivered = job.ended() && files.shownBytes() > 0;
     return delivered
             && (job.view().phase() == Phase.COMPLETE || options.redo().equals(Redo.NOTHING))

@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.applied.client.AppliedItems;
+import io.gleaner.coordinator.applied.client.ObjectEditor;
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.display.Description;
+import io.gleaner.coordinator.applied.objects.Event;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.ObjectStore;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.objects.WorkerStore;
+import io.gleaner.coordinator.applied.redis.RedisStore;
 import io.gleaner.coordinator.job.files.JobFiles;
-import io.gleaner.coordinator.service.client.KeptItems;
-import io.gleaner.coordinator.service.client.ObjectEditor;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.display.Description;
-import io.gleaner.coordinator.service.objects.Event;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.ObjectStore;
-import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.coordinator.service.objects.WorkerStore;
-import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
 import io.gleaner.statefolder.StateFolder;
@@ -72,8 +72,8 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
         new JobName("coordinator"), StateFolder.root(env).resolve("coordinator"));
   }
 
-  public static KeptItems items(Map<String, String> env) {
-    return new KeptItems(folder(env).file("workqueuejobs"));
+  public static AppliedItems items(Map<String, String> env) {
+    return new AppliedItems(folder(env).file("workqueuejobs"));
   }
 
   /**

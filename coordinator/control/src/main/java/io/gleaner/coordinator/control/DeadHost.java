@@ -3,8 +3,8 @@ package io.gleaner.coordinator.control;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.WorkerDeath;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LedgerReply;
 import java.util.List;
 
@@ -17,7 +17,7 @@ public final class DeadHost {
    * freed items. Throws a configuration error if the host has no silent worker.
    */
   public static int declare(JobSession session, String host) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     List<RegisteredWorker> silent = job.workers().stream().filter(job::isSilent).toList();
     List<String> dead =
         silent.stream()
@@ -36,7 +36,7 @@ public final class DeadHost {
     return items;
   }
 
-  private static String refusal(JobSummary job, String host, List<RegisteredWorker> silent) {
+  private static String refusal(JobSnapshot job, String host, List<RegisteredWorker> silent) {
     if (job.workers().stream().anyMatch(it -> it.info().host().equals(host))) {
       return "%s has answered within the last %s s, so it cannot be declared dead. If it has only just failed, try again after that time."
           .formatted(host, job.spec().shortLeaseMillis() / 1000);

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.Optional;
 
@@ -18,14 +18,14 @@ import java.util.Optional;
  * @param queue the queue of the name
  */
 public record EarlierJob(
-    Optional<JobSummary> stored, Optional<JobFiles> leftByUpdate, QueueAccess queue) {
+    Optional<JobSnapshot> stored, Optional<JobFiles> leftByUpdate, QueueAccess queue) {
   /**
    * Finds what earlier runs have left under the Job's name. A finished Job that never had any items
    * is deleted, which frees the name.
    */
   static EarlierJob find(
       JobServers servers,
-      Optional<JobSummary> stored,
+      Optional<JobSnapshot> stored,
       QueueAccess queue,
       String role,
       StopToken stop) {
@@ -46,12 +46,12 @@ public record EarlierJob(
   }
 
   /** Returns the stored Job, or else that of {@link #completeReplacement}. */
-  Optional<JobSummary> storedOrCompleted(JobServers servers, LedgerSpec asked, StopToken stop) {
+  Optional<JobSnapshot> storedOrCompleted(JobServers servers, LedgerSpec asked, StopToken stop) {
     return stored.or(() -> completeReplacement(servers, asked, stop));
   }
 
   /** Creates and returns the Job that a killed run was about to create, if there is one. */
-  Optional<JobSummary> completeReplacement(JobServers servers, LedgerSpec asked, StopToken stop) {
+  Optional<JobSnapshot> completeReplacement(JobServers servers, LedgerSpec asked, StopToken stop) {
     return leftByUpdate.map(left -> {
       LedgerSpec spec = asked.withParameters(keptParameters(left, asked));
       try (JobSession session =
@@ -73,7 +73,7 @@ public record EarlierJob(
             () -> JobParameters.withInputRule(asked.parameters(), InputRule.RAW.forUpdate()));
   }
 
-  private static boolean neverHadItems(JobServers servers, JobSummary job) {
+  private static boolean neverHadItems(JobServers servers, JobSnapshot job) {
     return job.total() == 0
         && job.view().isOver()
         && !job.spec().hasLineage()

@@ -12,7 +12,7 @@ import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.Naming;
@@ -29,7 +29,7 @@ public final class Fill implements AutoCloseable {
   private final FillRequest request;
   private final Refill refill;
   private final JobRun run;
-  private @Nullable JobSummary found;
+  private @Nullable JobSnapshot found;
 
   private Fill(FillRequest request, Refill refill, JobRun run) {
     this.request = request;
@@ -103,7 +103,7 @@ public final class Fill implements AutoCloseable {
     Filler filler = run.startFilling(owner);
     run.workWatch().beginFill(request.has(Flag.NEW_COMMAND));
     JobSession session = run.session();
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     found = job;
     if (request.has(Flag.FOLLOW) && !job.ended()) {
       new RedoRecord(session).beginFollowing();
@@ -123,13 +123,13 @@ public final class Fill implements AutoCloseable {
   }
 
   /** Returns the state in which {@link #start} has found the Job. */
-  public JobSummary found() {
+  public JobSnapshot found() {
     return Objects.requireNonNull(found, "the fill has not started");
   }
 
   /** Returns the notice that nothing ran, if {@link #start} has found an earlier Job ended. */
   public Optional<String> nothingRan() {
-    JobSummary job = found();
+    JobSnapshot job = found();
     // Workers that stay may have finished the retried items already.
     if (!job.ended() || run.session().opened().created() || refill.hasReopened(job)) {
       return Optional.empty();

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -51,7 +51,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
 
   /** A message is given up in whatever state it is, and also if its Job has ended. */
   private static ItemCancellation giveUp(GivenUpMessages messages, Map<ItemState, BitSet> items) {
-    JobSummary job = messages.session().summary();
+    JobSnapshot job = messages.session().summary();
     BitSet givenUp = new BitSet();
     items.forEach((state, indexes) -> givenUp.or(state == ItemState.DONE ? new BitSet() : indexes));
     if (job.total() >= 0) {
@@ -68,7 +68,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
   }
 
   private static GleanerException unknown(JobSession session, long position) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
     MessagePositions positions = session.positions();
     boolean isLeftOut = positions.indexOf(position).isEmpty();

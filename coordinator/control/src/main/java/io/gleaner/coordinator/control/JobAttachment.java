@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.backend.leftovers.RemoteLeftovers;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -14,14 +15,13 @@ import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.place.ResultPlace;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.submitted.JobRemoval;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.queue.amqp.QueueType;
 import java.util.List;
 import java.util.OptionalLong;
@@ -41,8 +41,8 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param progress receives the Job's state several times a second, with the number of items once
    *     it is known
    */
-  public JobSummary watch(
-      WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
+  public JobSnapshot watch(
+      WorkerPool workers, StopSignal stop, BiConsumer<JobSnapshot, OptionalLong> progress) {
     try (StandstillWatch standstills = watchForStandstills(servers.caller())) {
       return new PollingLoop(
               session,
@@ -57,9 +57,9 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   }
 
   /** Like {@link #watch}, but throws {@link StoppedException} if {@code stop} fires first. */
-  public JobSummary awaitEnd(
-      WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
-    JobSummary end = watch(workers, stop, progress);
+  public JobSnapshot awaitEnd(
+      WorkerPool workers, StopSignal stop, BiConsumer<JobSnapshot, OptionalLong> progress) {
+    JobSnapshot end = watch(workers, stop, progress);
     if (!end.view().isOver()) {
       throw new StoppedException();
     }
@@ -145,7 +145,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
         parallelism == 0,
         "A run needs a parallelism of at least 1. To pause it, use gleaner suspend %s."
             .formatted(servers.job()));
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (!job.ended() && !servers.hasRun(job)) {
       throw GleanerException.permanent(
           "Job %s has no run in progress, so there is nothing to scale.%s"
@@ -159,7 +159,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * them.
    */
   public void retry() {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (job.ended()
         || job.submission().isPresent()
         || !session.isLedByAnother(job)
@@ -185,7 +185,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
     }
     Installation.of(servers.caller().env())
         .ifPresent(here -> {
-          JobSummary job = session.summary();
+          JobSnapshot job = session.summary();
           here.requireOwnOrEnded(job);
           here.notice(job).ifPresent(servers.caller()::say);
         });
@@ -226,7 +226,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
 
   /** A client's worker is registered only during its turns, so it cannot be stopped first. */
   private void requireNoTurn(boolean force) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     GleanerException.refuseIf(
         !force && !job.ended() && job.hasLiveWorkers(),
         "Job %1$s has workers that are running it: first run gleaner cancel %1$s, or give --force."

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.applied.objects.Kind;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
@@ -67,7 +67,7 @@ public final class JobDeletion {
    */
   public static boolean stop(JobSession session) {
     while (true) {
-      Optional<JobSummary> job =
+      Optional<JobSnapshot> job =
           session.read(LedgerReading::summary).filter(it -> it.uid().equals(session.uid()));
       if (job.isEmpty() || job.get().view().isOver()) {
         return job.isPresent();

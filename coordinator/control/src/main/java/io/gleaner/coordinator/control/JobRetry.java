@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.job.files.LastSeen;
@@ -9,12 +10,11 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.messages.GivenUpMessages;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.submitted.SubmittedRetry;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.Phase;
@@ -109,7 +109,7 @@ public record JobRetry(JobServers servers, QueueType type) {
     }
     try (JobSession session = servers.session("retry", new StopSignal());
         QueueAccess queue = servers.queue(type, "retry")) {
-      JobSummary seen = session.summary();
+      JobSnapshot seen = session.summary();
       if (seen.submission().isPresent()) {
         try (SharedServers shared = new SharedServers(servers.endpoints(), "retry")) {
           return new SubmittedRetry(shared, session, () -> {}).retry(indexes);

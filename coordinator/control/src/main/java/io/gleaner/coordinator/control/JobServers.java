@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.concurrent.RetryLoop;
@@ -14,16 +16,14 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.EarlierLocalWorkers;
 import io.gleaner.coordinator.owner.Ownership;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
@@ -107,7 +107,7 @@ public record JobServers(
    * Throws if waiting for the Job would never end: it is unfinished, and no run can resume it while
    * this process holds its servers.
    */
-  public void requireRun(JobSummary summary) {
+  public void requireRun(JobSnapshot summary) {
     if (own() && !summary.ended()) {
       throw notRunning(summary);
     }
@@ -116,7 +116,7 @@ public record JobServers(
   /**
    * Returns the error for a Job that has no run. {@link JobLocator#follow} waits out a queued one.
    */
-  public GleanerException notRunning(JobSummary summary) {
+  public GleanerException notRunning(JobSnapshot summary) {
     Optional<BatchRun> queued = queuedRun(summary);
     return queued.isPresent()
         ? new RunQueuedException(queued.get())
@@ -127,13 +127,13 @@ public record JobServers(
    * Returns whether this process belongs to a requeued batch job, and finds the Job cancelled. Its
    * script was written before the cancellation, and so must not undo it.
    */
-  boolean wasCancelledWhileQueued(JobSummary summary) {
+  boolean wasCancelledWhileQueued(JobSnapshot summary) {
     return summary.view().reason().equals(JobView.CANCELLED)
         && BatchRun.read(folder()).filter(run -> run.isContinuedBy(caller.env())).isPresent();
   }
 
   /** Returns the Job's run if that is a batch job which Slurm is going to start again. */
-  public Optional<BatchRun> queuedRun(JobSummary summary) {
+  public Optional<BatchRun> queuedRun(JobSnapshot summary) {
     return hasRun(summary) ? Optional.empty() : BatchRun.queued(folder(), caller.env());
   }
 
@@ -141,7 +141,7 @@ public record JobServers(
    * Returns whether another process is running or filling the Job. A killed one keeps the lead for
    * some seconds, and is recognized only if it ran on this machine.
    */
-  public boolean hasRun(JobSummary summary) {
+  public boolean hasRun(JobSnapshot summary) {
     return !own() && !summary.leader().isEmpty() && !Caller.hasExited(summary.leader());
   }
 
@@ -236,7 +236,7 @@ public record JobServers(
   }
 
   /** Returns the Job's state and counters, or empty if the ledger has no Job of this name. */
-  public Optional<JobSummary> summary(String role, StopToken stopToken) {
+  public Optional<JobSnapshot> summary(String role, StopToken stopToken) {
     try (LedgerCalls calls = ledger(role, stopToken)) {
       return calls.read(LedgerReading::summary);
     }
@@ -276,7 +276,7 @@ public record JobServers(
    */
   JobSession clearKilledRun(JobSession session) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(folder());
-    JobSummary found = session.summary();
+    JobSnapshot found = session.summary();
     if (!hasRun(found) && !areCopied() && Ownership.elsewhere(folder()).isEmpty()) {
       boolean killedHere = Caller.hasExited(found.leader()) && earlier.anyHasExited();
       earlier.freeItems(session, found);
@@ -297,14 +297,14 @@ public record JobServers(
   }
 
   /** Returns what the queue of a Job of any kind holds. */
-  public QueueState queueState(JobSummary found, String role) {
+  public QueueState queueState(JobSnapshot found, String role) {
     return found
         .queueSuffix()
         .map(suffix -> QueueState.read(() -> queue(suffix, role)))
         .orElseGet(QueueState.NotRead::new);
   }
 
-  /** Returns access to the queue that has a {@link JobSummary#queueSuffix}. */
+  /** Returns access to the queue that has a {@link JobSnapshot#queueSuffix}. */
   public QueueAccess queue(String suffix, String role) {
     return suffix.isEmpty()
         ? queue(role)
@@ -312,7 +312,7 @@ public record JobServers(
   }
 
   /** Returns why the Job stands still now, without writing to a Redis that may refuse that. */
-  public Optional<Standstill> diagnose(StopToken stopToken) {
+  public Optional<StandstillReport> diagnose(StopToken stopToken) {
     try (LedgerCalls calls = ledger("status", stopToken)) {
       return calls.read(LedgerReading::summary).flatMap(facts(calls)::diagnose);
     }
@@ -323,7 +323,7 @@ public record JobServers(
     return facts(
         ledger,
         () ->
-            (own() ? Optional.<JobSummary>empty() : ledger.reading().summary())
+            (own() ? Optional.<JobSnapshot>empty() : ledger.reading().summary())
                 .map(found -> queueState(found, "watch"))
                 .orElseGet(QueueState.NotRead::new));
   }

@@ -5,8 +5,8 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Diagnosis;
-import io.gleaner.coordinator.standstill.Standstill;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.coordinator.standstill.StandstillReport;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record LaterRounds(JobServers servers) {
    * Waits until no round is open without its Job. Returns the Job as users see it if the round is
    * cancelled instead.
    */
-  public Optional<JobSummary> await(StopToken stop) {
+  public Optional<JobSnapshot> await(StopToken stop) {
     Set<Boolean> explained = new HashSet<>();
     return awaitUntil(
         stop,
@@ -35,7 +35,9 @@ public record LaterRounds(JobServers servers) {
           if ((round.taken() > 0 || !round.isBeingTaken(job))
               && !round.closed()
               && explained.add(round.isBeingTaken(job))) {
-            Diagnosis.of(job, round).map(Standstill::message).ifPresent(servers.caller()::say);
+            Diagnosis.of(job, round)
+                .map(StandstillReport::message)
+                .ifPresent(servers.caller()::say);
           }
           return round.cancelled();
         });
@@ -45,7 +47,7 @@ public record LaterRounds(JobServers servers) {
    * Cancels the round, and returns the Job as users then see it. Returns nothing if there is no
    * such round, or if its Job has just been created, which is then the one to cancel.
    */
-  public Optional<JobSummary> cancel() {
+  public Optional<JobSnapshot> cancel() {
     StopSignal never = new StopSignal();
     if (servers.summary("cancel", never).filter(LaterRound::mayFollow).isEmpty()) {
       return Optional.empty();
@@ -59,12 +61,12 @@ public record LaterRounds(JobServers servers) {
   }
 
   /** Returns the Job with its round once they meet a condition, or nothing once it has no round. */
-  private Optional<JobSummary> awaitUntil(
-      StopToken stop, BiPredicate<JobSummary, LaterRound> done) {
+  private Optional<JobSnapshot> awaitUntil(
+      StopToken stop, BiPredicate<JobSnapshot, LaterRound> done) {
     try (LedgerCalls calls = servers.ledger("wait", stop)) {
       StopSignal gone = null;
       while (true) {
-        Optional<JobSummary> job = calls.read(LedgerReading::summary);
+        Optional<JobSnapshot> job = calls.read(LedgerReading::summary);
         if (job.isPresent()) {
           Optional<LaterRound> round = calls.streams(it -> LaterRound.read(it, job.get()));
           if (round.isPresent() && done.test(job.get(), round.get())) {
@@ -83,7 +85,7 @@ public record LaterRounds(JobServers servers) {
     }
   }
 
-  private static boolean isStill(JobSummary job, LedgerCalls calls) {
+  private static boolean isStill(JobSnapshot job, LedgerCalls calls) {
     return calls.read(LedgerReading::summary).filter(it -> it.uid().equals(job.uid())).isPresent();
   }
 }

@@ -20,7 +20,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.MessageMark;
 import io.gleaner.metrics.MetricsServer;
@@ -76,7 +76,7 @@ public final class MessageList implements ListInput, AutoCloseable {
   }
 
   /** Throws a configuration error unless both the Job and the input take messages, or neither. */
-  static void requireSameKind(JobSummary job, ListInput input, FrontEnd frontEnd) {
+  static void requireSameKind(JobSnapshot job, ListInput input, FrontEnd frontEnd) {
     boolean takesMessages = JobParameters.takesMessages(job.spec());
     String option = frontEnd == FrontEnd.JAVA ? "itemsFromQueue()" : "--from-queue";
     GleanerException.refuseIf(
@@ -156,7 +156,7 @@ public final class MessageList implements ListInput, AutoCloseable {
   }
 
   /** Carries out the decision about an existing Job, as far as it concerns the log. */
-  RoundDecision decide(JobSummary job, LedgerSpec asked, boolean redo) {
+  RoundDecision decide(JobSnapshot job, LedgerSpec asked, boolean redo) {
     deadline =
         Optional.of(asked.activeDeadlineMillis())
             .filter(millis -> millis != LedgerSpec.UNSET)
@@ -165,7 +165,7 @@ public final class MessageList implements ListInput, AutoCloseable {
   }
 
   /** Prepares the log for a Job that is kept, whatever the options ask for. */
-  void resume(JobSummary job) {
+  void resume(JobSnapshot job) {
     var _ = locked().decide(job, /* update= */ false, /* redo= */ false);
   }
 

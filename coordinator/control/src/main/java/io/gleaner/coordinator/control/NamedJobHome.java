@@ -13,7 +13,7 @@ import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -110,14 +110,14 @@ public record NamedJobHome(
      * Refuses an unfinished one.
      */
     private void takeOver(Installation here, LedgerCalls calls) {
-      Optional<JobSummary> seen = calls.read(LedgerReading::summary);
+      Optional<JobSnapshot> seen = calls.read(LedgerReading::summary);
       if (seen.isEmpty() || !here.isOther(seen.get().spec())) {
         return;
       }
       here.requireOwnOrEnded(seen.get());
       try (JobSession session = servers.session(request.role(), stop)) {
         if (session.tryToLead()) {
-          JobSummary job = session.summary();
+          JobSnapshot job = session.summary();
           here.requireOwnOrEnded(job);
           here.notice(job).ifPresent(servers.caller()::say);
           session.asLeaderDurably(

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.amqp.QueueType;
 import java.util.EnumSet;
@@ -75,7 +75,7 @@ final class Refill implements AutoCloseable {
   }
 
   /** Returns whether the Job has been reopened since this fill took its lead. */
-  boolean hasReopened(JobSummary job) {
+  boolean hasReopened(JobSnapshot job) {
     return generationBefore > 0 && job.generation() > generationBefore;
   }
 
@@ -191,7 +191,7 @@ final class Refill implements AutoCloseable {
 
   private InputRule startAnew(
       ReplacedJob existing, QueueAccess queue, InputRule readBy, boolean hasItems) {
-    JobSummary job = existing.session().summary();
+    JobSnapshot job = existing.session().summary();
     existing.replaceWithRedo(listener, queue, hasItems);
     if (job.ended()) {
       servers.caller().remark("job %s starts anew.".formatted(job.job()));

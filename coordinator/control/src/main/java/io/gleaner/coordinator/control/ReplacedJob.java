@@ -24,7 +24,7 @@ import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -110,14 +110,14 @@ final class ReplacedJob implements AutoCloseable {
   }
 
   /** Refuses to replace an unfinished Job under workers that someone else has started. */
-  private static void requireNoWorkers(JobSummary job) {
+  private static void requireNoWorkers(JobSnapshot job) {
     if (!job.ended() && job.hasLiveWorkers()) {
       throw hasWorkers(job);
     }
   }
 
   /** Returns the refusal of an unfinished Job with workers, with advice that leads to its end. */
-  static GleanerException hasWorkers(JobSummary job) {
+  static GleanerException hasWorkers(JobSnapshot job) {
     String sentences;
     if (job.view().suspended() || job.view().draining()) {
       sentences =
@@ -237,7 +237,7 @@ final class ReplacedJob implements AutoCloseable {
    * they would be lost.
    */
   void requireNoneFound() {
-    JobSummary seen = session.summary();
+    JobSnapshot seen = session.summary();
     if (options.mode() == RerunOptions.Mode.REFRESH) {
       GleanerException.refuseIf(
           seen.total() > seen.mark(),
@@ -265,7 +265,7 @@ final class ReplacedJob implements AutoCloseable {
       }
       return;
     }
-    JobSummary seen = session.summary();
+    JobSnapshot seen = session.summary();
     if (!seen.ended()) {
       if (foreignWorkers) {
         requireNoWorkers(seen);

@@ -22,7 +22,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.MessageMark;
@@ -274,7 +274,7 @@ public final class Rerun {
 
   /** Continues a Job that a refresh or an update keeps, because its list is the same. */
   static void retryFailed(JobSession session, QueueAccess queue, boolean foreignWorkers) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (foreignWorkers && (job.failed() > 0 || job.view().phase() == Phase.FAILED)) {
       // A fill may exit without ever looking for items to put back.
       var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
@@ -297,7 +297,7 @@ public final class Rerun {
   private boolean canResume(
       ReplacedJob existing, NewList list, InputRule rule, boolean foreignWorkers) {
     JobSession session = existing.session();
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     JobFiles files = existing.files();
     boolean sameList =
         files

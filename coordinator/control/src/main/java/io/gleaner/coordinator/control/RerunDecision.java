@@ -36,7 +36,7 @@ import static io.gleaner.coordinator.control.RerunFact.UP_TO_DATE;
 import static io.gleaner.coordinator.control.RerunFact.WANTS_NO_RESULTS;
 import static io.gleaner.coordinator.control.RerunFact.WAS_RUNNING;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.Set;
 
 /**
@@ -187,7 +187,7 @@ public enum RerunDecision {
   }
 
   /** Returns whether a run that redoes all items would continue this Job instead. */
-  public static boolean isUnfinishedRedo(JobSummary job) {
+  public static boolean isUnfinishedRedo(JobSnapshot job) {
     return isUnfinishedRedo(RerunFact.of(job));
   }
 

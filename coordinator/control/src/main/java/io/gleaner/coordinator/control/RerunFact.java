@@ -3,7 +3,7 @@ package io.gleaner.coordinator.control;
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.notation.JobName;
@@ -70,7 +70,7 @@ enum RerunFact {
   ROUND_REPLACES_JOB;
 
   /** Returns the facts that a Job's summary shows. */
-  static Set<RerunFact> of(JobSummary job) {
+  static Set<RerunFact> of(JobSnapshot job) {
     InputRule rule = JobParameters.inputRule(job.spec().parameters());
     String reason = job.view().reason();
     Set<RerunFact> facts = EnumSet.noneOf(RerunFact.class);

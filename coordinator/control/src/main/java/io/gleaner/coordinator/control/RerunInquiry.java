@@ -9,7 +9,7 @@ import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -37,7 +37,7 @@ final class RerunInquiry implements AutoCloseable {
   private final StopToken stop;
   private final Set<RerunFact> facts = EnumSet.noneOf(RerunFact.class);
   private RerunOptions options;
-  private @Nullable JobSummary job;
+  private @Nullable JobSnapshot job;
   private @Nullable JobSession session;
   private @Nullable ReplacedJob existing;
   private @Nullable WholeList list;
@@ -184,9 +184,9 @@ final class RerunInquiry implements AutoCloseable {
     return session.tryToLead();
   }
 
-  private Optional<JobSummary> awaitSuccessor() {
+  private Optional<JobSnapshot> awaitSuccessor() {
     StopSignal timeout = new StopSignal(SUCCESSOR_TIMEOUT);
-    Optional<JobSummary> found = servers.summary(role, stop);
+    Optional<JobSnapshot> found = servers.summary(role, stop);
     while (found.isEmpty() && !timeout.requested()) {
       stop.goOnOrThrow(POLL_INTERVAL);
       found = servers.summary(role, stop);
@@ -195,7 +195,7 @@ final class RerunInquiry implements AutoCloseable {
   }
 
   /** Returns the Job as it was when the decision was made. */
-  JobSummary job() {
+  JobSnapshot job() {
     return Objects.requireNonNull(job, "the name has no Job");
   }
 

@@ -16,7 +16,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
@@ -178,7 +178,7 @@ public record RerunOptions(
 
   /** Returns the refusal that asks for that choice. */
   ChoiceNeededException askForChoice(
-      JobSummary job, JobFiles files, List<String> changes, int finished) {
+      JobSnapshot job, JobFiles files, List<String> changes, int finished) {
     // Keeping the results would put one project's results into the other's table.
     boolean mayBeOtherProject =
         workingFolder.isPresent()
@@ -206,7 +206,7 @@ public record RerunOptions(
   }
 
   /** Returns the instruction that makes results again in a run that does not refresh. */
-  String toRunAgain(Remedy refresh, JobSummary job) {
+  String toRunAgain(Remedy refresh, JobSnapshot job) {
     return ChoiceNeededException.toRunAgain(
         refresh, job, work.isNumbered(), mode == Mode.UPDATE, frontEnd);
   }

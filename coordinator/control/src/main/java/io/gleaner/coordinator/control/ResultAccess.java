@@ -12,7 +12,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.CollectingRun;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WaitingOutputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +118,7 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /** Shows the results that have come since the last call, for a reader that follows the Job. */
-  void showNew(JobSummary job) {
+  void showNew(JobSnapshot job) {
     if (!tryToCollect(job)) {
       List<ResultPlace> places = ResultPlace.of(session);
       others.addNew(places);
@@ -147,7 +147,7 @@ public final class ResultAccess implements AutoCloseable {
    * Returns whether this reader is to outlast a filler. That needs the lead to seal the Job, so the
    * reader leads only while it moves results.
    */
-  private boolean isWaitingForFiller(JobSummary job) {
+  private boolean isWaitingForFiller(JobSnapshot job) {
     return wish.follow() && !ending && !job.ended() && job.total() < 0;
   }
 
@@ -155,7 +155,7 @@ public final class ResultAccess implements AutoCloseable {
    * Shows all results that can be had now, and returns which are missing. It returns nothing if the
    * program that reads standard output has closed it.
    */
-  Optional<ResultGap> showRest(JobSummary job, StopToken stop) {
+  Optional<ResultGap> showRest(JobSnapshot job, StopToken stop) {
     ResultCheck check = new ResultCheck(session, results);
     fetchRest(stop);
     ResultGap gap = check.findMissing();
@@ -173,7 +173,7 @@ public final class ResultAccess implements AutoCloseable {
 
   /** Adds all results that can be had now to the log, for a reader that is about to end. */
   void fetchRest(StopToken stop) {
-    JobSummary now = session.summary();
+    JobSnapshot now = session.summary();
     awaitCollector(now, stop);
     ending = true;
     claimNamedFile();
@@ -186,10 +186,10 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /** Waits until a live collector has taken the results that the ledger has now. */
-  private void awaitCollector(JobSummary start, StopToken stop) {
+  private void awaitCollector(JobSnapshot start, StopToken stop) {
     long added = start.resultsFrom() + start.waitingResults();
     StopSignal timeout = wish.follow() ? new StopSignal() : new StopSignal(COLLECTOR_TIMEOUT);
-    JobSummary job = start;
+    JobSnapshot job = start;
     while (job.waitingResults() > 0
         && job.resultsFrom() < added
         && hasPlace(job, ResultPlace.of(session))
@@ -200,7 +200,7 @@ public final class ResultAccess implements AutoCloseable {
     }
   }
 
-  private void previewOrCollect(JobSummary job) {
+  private void previewOrCollect(JobSnapshot job) {
     if (!preview.addWaiting()) {
       metFiles = true;
       var _ = tryToCollect(job);
@@ -208,7 +208,7 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /** Becomes the collector if this reader should be, which may mean waiting for the lead. */
-  private boolean tryToCollect(JobSummary job) {
+  private boolean tryToCollect(JobSnapshot job) {
     if (collecting) {
       return true;
     }
@@ -261,7 +261,7 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /** Returns whether the reader's own log is where the results are collected. */
-  private boolean isPlace(JobSummary job, List<ResultPlace> places) {
+  private boolean isPlace(JobSnapshot job, List<ResultPlace> places) {
     Path file = results.log().file();
     if (right != Right.OWN_LOG || !Files.exists(file)) {
       return right == Right.OWNER;
@@ -276,7 +276,7 @@ public final class ResultAccess implements AutoCloseable {
    * Returns whether collecting into a coordinator's log changes nothing for that coordinator. A
    * follower would hold the lead that it needs, and sent files would land in the wrong folder.
    */
-  private boolean disturbsNoCoordinator(JobSummary job, List<ResultPlace> places) {
+  private boolean disturbsNoCoordinator(JobSnapshot job, List<ResultPlace> places) {
     if (!hasCoordinator()) {
       return true;
     }
@@ -290,7 +290,7 @@ public final class ResultAccess implements AutoCloseable {
     return ResultPlace.newest(places).filter(place -> !place.worksHere()).isPresent();
   }
 
-  private boolean mustTakeOver(JobSummary job, List<ResultPlace> places) {
+  private boolean mustTakeOver(JobSnapshot job, List<ResultPlace> places) {
     if (wish.takeOver()) {
       return true;
     }
@@ -309,23 +309,23 @@ public final class ResultAccess implements AutoCloseable {
     return metFiles || job.waitingResultBytes() > MAX_BYTES_LEFT || areWorkersBlocked(job);
   }
 
-  private boolean areWorkersBlocked(JobSummary job) {
+  private boolean areWorkersBlocked(JobSnapshot job) {
     return !job.ended() && (job.resultsAreFull() || session.calls().streams(WaitingOutputs::exist));
   }
 
-  private boolean hasPlace(JobSummary job, List<ResultPlace> places) {
+  private boolean hasPlace(JobSnapshot job, List<ResultPlace> places) {
     return !places.isEmpty()
         || job.resultsFrom() > 0
         || session.calls().streams(CollectingRun::read).isPresent();
   }
 
-  private boolean collectorLives(JobSummary job) {
+  private boolean collectorLives(JobSnapshot job) {
     return !servers.areCopied()
         && ((servers.hasRun(job) && session.isLedByAnother(job)) || run.isCollecting());
   }
 
   /** Tells a user who follows the Job, once, why new results do not appear. */
-  private void namePlace(JobSummary job, List<ResultPlace> places, boolean resultsArrive) {
+  private void namePlace(JobSnapshot job, List<ResultPlace> places, boolean resultsArrive) {
     Optional<ResultPlace> unseen = unseenPlace(places);
     if (namedPlace || job.ended() || right == Right.OWNER) {
       return;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
@@ -15,13 +16,12 @@ import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.results.place.ResultPlace;
-import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.itemlog.LogFeed;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ public final class ResultReader implements AutoCloseable {
   private Optional<String> otherWork = Optional.empty();
   private String uid = "";
   private ExitCode verdict = ExitCode.COMPLETE;
-  private BiConsumer<JobSession, JobSummary> whenRead = (session, summary) -> {};
+  private BiConsumer<JobSession, JobSnapshot> whenRead = (session, summary) -> {};
 
   /** Where a reader delivers the results. */
   public interface Destinations {
@@ -99,7 +99,7 @@ public final class ResultReader implements AutoCloseable {
   }
 
   /** Sets a listener for the Job's state at the time when its last results have been read. */
-  public void whenRead(BiConsumer<JobSession, JobSummary> listener) {
+  public void whenRead(BiConsumer<JobSession, JobSnapshot> listener) {
     whenRead = listener;
   }
 
@@ -237,7 +237,7 @@ public final class ResultReader implements AutoCloseable {
         ResultAccess access = new ResultAccess(attached, results, wish, ResultAccess.Right.NONE)) {
       addDestinations(results, files);
       if (last) {
-        JobSummary summary = attached.session().summary();
+        JobSnapshot summary = attached.session().summary();
         gap = access.showRest(summary, stop);
         whenRead.accept(attached.session(), summary);
       }
@@ -259,7 +259,7 @@ public final class ResultReader implements AutoCloseable {
       JobSession session = attached.session();
       JobFiles files = EarlierRecord.adopt(session, servers.files(session.uid()).takeOver());
       Results results = open(files, () -> openLog(session, files));
-      JobSummary summary;
+      JobSnapshot summary;
       FalseSuccesses wrong;
       try (ResultAccess access = new ResultAccess(attached, results, wish, right)) {
         addDestinations(results, files);
@@ -271,7 +271,7 @@ public final class ResultReader implements AutoCloseable {
         gap = access.showRest(summary, stop);
         summary = session.afterRetractions(summary);
       }
-      JobSummary withRound = session.withLaterRound(summary);
+      JobSnapshot withRound = session.withLaterRound(summary);
       if (!waits || withRound.ended()) {
         // A round that has begun after the awaited end is the matter of a later command.
         summary = withRound;
@@ -328,7 +328,7 @@ public final class ResultReader implements AutoCloseable {
             && Ownership.silent(servers.folder()).isPresent());
   }
 
-  private JobSummary awaitEnd(JobAttachment attached, ResultAccess access, StopSignal stop) {
+  private JobSnapshot awaitEnd(JobAttachment attached, ResultAccess access, StopSignal stop) {
     if (hasSilentOwner(attached)) {
       locator
           .caller()

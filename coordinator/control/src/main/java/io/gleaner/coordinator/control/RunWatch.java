@@ -3,7 +3,7 @@ package io.gleaner.coordinator.control;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.ledger.CollectingRun;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,12 +42,12 @@ final class RunWatch {
   }
 
   /** A result leaves the ledger only after its output file has been put into place. */
-  private boolean isWriting(JobSummary job) {
+  private boolean isWriting(JobSnapshot job) {
     return job.ended()
         && run(job).filter(it -> it.hasOpenFiles() || job.waitingResults() > 0).isPresent();
   }
 
-  private Optional<CollectingRun> run(JobSummary job) {
+  private Optional<CollectingRun> run(JobSnapshot job) {
     if (servers.own()) {
       return Optional.empty();
     }

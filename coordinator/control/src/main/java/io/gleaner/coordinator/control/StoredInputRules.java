@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.notation.JobName;
 import java.util.Optional;
@@ -53,8 +53,8 @@ public final class StoredInputRules {
     return Optional.ofNullable(stored);
   }
 
-  private Optional<JobSummary> read(JobName name) {
-    AtomicReference<@Nullable JobSummary> found = new AtomicReference<>();
+  private Optional<JobSnapshot> read(JobName name) {
+    AtomicReference<@Nullable JobSnapshot> found = new AtomicReference<>();
     try {
       locator
           .reading()

@@ -1,19 +1,19 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.failure.ExitCode;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
 import java.util.function.Consumer;
 
 /** Reports a Job's outcome, as a sentence for the user and as an exit code. */
 public final class Verdict {
-  public static String sentence(JobSummary job) {
+  public static String sentence(JobSnapshot job) {
     return sentence(job, job.doneOfList());
   }
 
   /** Describes the outcome with a count of done items that may include those of earlier lists. */
-  public static String sentence(JobSummary job, long done) {
+  public static String sentence(JobSnapshot job, long done) {
     String figures = "%s done, %s failed".formatted(done, job.failed());
     return switch (job.view().phase()) {
       case ACTIVE -> "job %s has not ended: %s.".formatted(job.job(), figures);
@@ -40,7 +40,7 @@ public final class Verdict {
     return ExitCode.USAGE;
   }
 
-  public static ExitCode exitCode(JobSummary job) {
+  public static ExitCode exitCode(JobSnapshot job) {
     return switch (job.view().phase()) {
       case ACTIVE -> ExitCode.ERROR;
       case COMPLETE -> job.total() >= 0 ? ExitCode.COMPLETE : ExitCode.ERROR;

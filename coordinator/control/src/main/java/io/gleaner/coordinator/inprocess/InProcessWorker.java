@@ -60,7 +60,7 @@ public final class InProcessWorker implements StartedWorker {
   }
 
   /** Returns what starts a Job's workers for a handler object. */
-  public static Starter of(OpenJob job, HandlerSettings handling, HostedHandler handler) {
+  public static Starter hosting(OpenJob job, HandlerSettings handling, HostedHandler handler) {
     return (id, order, log) -> {
       HandlerSettings own = handling.withConcurrency(slotsOf(order));
       return start(launched(job, id, order, own, List.of(), handler.choice(own)), handler::isStuck);

@@ -23,8 +23,8 @@ final class Announcements {
    * @param unchangedMillis for how long no item has ended
    */
   synchronized Optional<String> next(
-      Optional<Standstill> standstill, long unchangedMillis, long now) {
-    Cause found = standstill.map(Standstill::cause).orElse(null);
+      Optional<StandstillReport> standstill, long unchangedMillis, long now) {
+    Cause found = standstill.map(StandstillReport::cause).orElse(null);
     if (found != cause) {
       cause = found;
       since = now;
@@ -40,7 +40,7 @@ final class Announcements {
   }
 
   /** Returns the notice of a standstill, unless its cause was announced too recently. */
-  synchronized Optional<String> unlessRepeated(Standstill standstill, long now) {
+  synchronized Optional<String> unlessRepeated(StandstillReport standstill, long now) {
     Told last = told.get(standstill.cause());
     if (last != null && now < last.at + last.interval) {
       return Optional.empty();

@@ -2,13 +2,13 @@ package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.failure.FrontEnd;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LaterRound;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
 import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.ledger.WriteConditions;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,15 +35,15 @@ public final class Diagnosis {
   private Diagnosis() {}
 
   /** Returns why the Job stands still, or nothing if it moves, waits on purpose or is over. */
-  public static Optional<Standstill> of(Facts facts) {
+  public static Optional<StandstillReport> of(Facts facts) {
     return of(facts, FrontEnd.RUN);
   }
 
   /** Works like {@link #of(Facts)}, and words the remedy for the user of a front end. */
-  static Optional<Standstill> of(Facts facts, FrontEnd frontEnd) {
-    JobSummary job = facts.job();
+  static Optional<StandstillReport> of(Facts facts, FrontEnd frontEnd) {
+    JobSnapshot job = facts.job();
     Explanations say = new Explanations(job, facts.positions(), frontEnd);
-    ServerState server = facts.probe().server();
+    WriteConditions server = facts.probe().server();
     if (job.view().isOver()) {
       return ofEnd(job);
     } else if (job.ended()) {
@@ -76,7 +76,7 @@ public final class Diagnosis {
   }
 
   /** Returns why the end of a submitted Job is not handled. That needs no further facts. */
-  public static Optional<Standstill> ofEnd(JobSummary job) {
+  public static Optional<StandstillReport> ofEnd(JobSnapshot job) {
     Submission submission = job.submission().orElse(null);
     if (submission == null
         || submission.deleting()
@@ -98,14 +98,14 @@ public final class Diagnosis {
   }
 
   /** Returns why the messages of a later round do not run yet, unless it has been cancelled. */
-  public static Optional<Standstill> of(JobSummary job, LaterRound round) {
+  public static Optional<StandstillReport> of(JobSnapshot job, LaterRound round) {
     return round.cancelled()
         ? Optional.empty()
         : Optional.of(new Explanations(job).laterRound(round));
   }
 
   /** Finds a worker whose error keeps it from returning an item to a Job that has ended. */
-  private static Optional<WorkerInfo> stuckHolder(JobSummary job) {
+  private static Optional<WorkerInfo> stuckHolder(JobSnapshot job) {
     return job.responsiveWorkers().stream()
         .filter(it -> !job.view().quiescent() && it.heldItems() > 0)
         .map(RegisteredWorker::info)
@@ -113,8 +113,8 @@ public final class Diagnosis {
         .findFirst();
   }
 
-  private static Optional<Standstill> ofIdleJob(Facts facts, Idle idle, Explanations say) {
-    JobSummary job = facts.job();
+  private static Optional<StandstillReport> ofIdleJob(Facts facts, Idle idle, Explanations say) {
+    JobSnapshot job = facts.job();
     List<RegisteredWorker> workers = job.responsiveWorkers();
     boolean lacksWorker = workers.isEmpty() && !idle.waitsForTurn();
     boolean isSealed = job.total() >= 0;
@@ -166,24 +166,24 @@ public final class Diagnosis {
   }
 
   /** An isolated item of a submitted Job starts only when those of its worker's other Jobs end. */
-  private static boolean waitsForOtherJobs(JobSummary job) {
+  private static boolean waitsForOtherJobs(JobSnapshot job) {
     return job.submission().isPresent()
         && job.responsiveWorkers().stream()
             .anyMatch(it -> it.info().state().equals(WorkerInfo.ISOLATING));
   }
 
   /** Returns true if some items have succeeded, and all others have asked to wait twice since. */
-  static boolean areAllItemsStuck(JobSummary job) {
+  static boolean areAllItemsStuck(JobSnapshot job) {
     return job.done() > 0 && job.soloWaiters().stuck() >= Math.max(1, job.unfinished());
   }
 
   /** A short pause is often over when the Job is looked at, although the next one follows. */
-  static boolean isBetweenPauses(JobSummary job) {
+  static boolean isBetweenPauses(JobSnapshot job) {
     return areAllItemsStuck(job) && !job.responsiveWorkers().isEmpty() && !isRunning(job);
   }
 
   /** Returns true if the summary shows a running item at a worker whose heartbeats arrive. */
-  static boolean isRunning(JobSummary job) {
+  static boolean isRunning(JobSnapshot job) {
     long overdueMillis = job.spec().shortLeaseMillis() / 2;
     return job.leased() > heldByLostHosts(job)
         && job.workers().stream()
@@ -191,7 +191,7 @@ public final class Diagnosis {
   }
 
   /** Also allows for an item that has started since its worker's last heartbeat. */
-  static boolean mayBeRunning(JobSummary job, Starts starts) {
+  static boolean mayBeRunning(JobSnapshot job, Starts starts) {
     List<RegisteredWorker> workers = job.responsiveWorkers();
     long startedBy = starts.lastAt() + START_MILLIS;
     return job.leased() > heldByLostHosts(job)
@@ -199,12 +199,12 @@ public final class Diagnosis {
         : !workers.isEmpty() && job.now() < startedBy;
   }
 
-  private static long heldByLostHosts(JobSummary job) {
+  private static long heldByLostHosts(JobSnapshot job) {
     return job.workers().stream().filter(job::isSilent).mapToLong(it -> it.heldItems()).sum();
   }
 
   /** An item that has found others keeps its lease, and is committed only after the seal. */
-  private static boolean waitsForSeal(JobSummary job, List<RegisteredWorker> workers, Idle idle) {
+  private static boolean waitsForSeal(JobSnapshot job, List<RegisteredWorker> workers, Idle idle) {
     return !workers.isEmpty()
         && (job.leased() > 0 || (idle.queue().isEmpty() && holdNothing(workers)));
   }
@@ -215,7 +215,7 @@ public final class Diagnosis {
    * are soon put back.
    */
   private static boolean areItemsMissing(Facts facts, Idle idle) {
-    JobSummary job = facts.job();
+    JobSnapshot job = facts.job();
     return job.total() >= 0
         && idle.queue().isEmpty()
         && !job.hasLostHolder()
@@ -230,7 +230,7 @@ public final class Diagnosis {
 
   /** Returns the time since an item last started, ended or fell due, or a worker came or went. */
   private static long idleMillis(Facts facts, Starts starts) {
-    JobSummary job = facts.job();
+    JobSnapshot job = facts.job();
     long since = Math.max(job.openedAt(), Math.max(starts.lastAt(), starts.delayedUntil()));
     for (RegisteredWorker worker : job.workers()) {
       since = Math.max(since, job.isSilent(worker) ? worker.seenAt() : worker.registeredAt());

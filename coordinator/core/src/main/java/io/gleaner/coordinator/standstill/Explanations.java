@@ -7,14 +7,14 @@ import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.PauseReport;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.ledger.WriteConditions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Puts each cause of a standstill into words: first the facts, and then the remedy. */
-record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEnd) {
+record Explanations(JobSnapshot job, MessagePositions positions, FrontEnd frontEnd) {
   /** After this time without a success, a pause is explained together with the ways to end it. */
   private static final long LONG_PAUSE_MILLIS = 10_000;
 
-  Explanations(JobSummary job) {
+  Explanations(JobSnapshot job) {
     this(job, MessagePositions.NONE, FrontEnd.RUN);
   }
 
@@ -39,11 +39,11 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
     return positions.positionOf(index) + 1;
   }
 
-  Standstill suspended() {
+  StandstillReport suspended() {
     return of(Cause.SUSPENDED, "job %s is suspended. To continue it, %s", commands().resume());
   }
 
-  Standstill ledgerFull(ServerState server) {
+  StandstillReport ledgerFull(WriteConditions server) {
     String results =
         job.waitingResultBytes() < server.maxBytes() / 20
             ? ""
@@ -57,14 +57,14 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         results);
   }
 
-  Standstill ledgerDisk(ServerState server) {
+  StandstillReport ledgerDisk(WriteConditions server) {
     return of(
         Cause.LEDGER_DISK,
         "job %s stands still, because Redis has a problem with its disk: %s. Free some space there, or repair the disk.",
         server.diskError());
   }
 
-  Standstill replicasMissing(ServerState server) {
+  StandstillReport replicasMissing(WriteConditions server) {
     return of(
         Cause.REPLICAS_MISSING,
         "job %s stands still, because its writes must reach %s, and Redis has %s online. Start the missing replicas. If Redis is not meant to have them, correct durability= in the ledger's URI, or Redis' min-replicas-to-write.",
@@ -72,7 +72,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         server.replicasOnline());
   }
 
-  Standstill resultsFull() {
+  StandstillReport resultsFull() {
     return of(
         Cause.RESULTS_WAITING,
         "job %s starts no more items, because its uncollected results have reached the limit of %s (%s in %s). %s",
@@ -82,7 +82,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         howToCollect());
   }
 
-  Standstill outputWaits() {
+  StandstillReport outputWaits() {
     return of(
         Cause.RESULTS_WAITING,
         "an output of job %s is too large to keep in Redis, and its item waits for a collector. %s",
@@ -98,7 +98,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
             commands().collectResults());
   }
 
-  Standstill itemsWaiting(Optional<PauseReport> latest) {
+  StandstillReport itemsWaiting(Optional<PauseReport> latest) {
     SoloWaiters items = job.soloWaiters();
     boolean isOne = items.count() == 1;
     String example =
@@ -125,13 +125,13 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         commands().cancelItems(items.indexes()));
   }
 
-  Standstill retriesWaiting() {
+  StandstillReport retriesWaiting() {
     return of(
         Cause.RETRIES_WAITING,
         "job %s starts no new items, because each of its workers holds as many failed items as it can while they wait for their retries. It continues when those are due. If some items have not been tried yet, start more workers to run those sooner.");
   }
 
-  Standstill paused(Optional<PauseReport> report, long unchangedMillis) {
+  StandstillReport paused(Optional<PauseReport> report, long unchangedMillis) {
     String message =
         report
             .map(it ->
@@ -142,7 +142,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
           ". Nothing has succeeded for at least %s. %s"
               .formatted(Texts.duration(unchangedMillis), howToEndPause(report));
     }
-    return new Standstill(Cause.PAUSED, message);
+    return new StandstillReport(Cause.PAUSED, message);
   }
 
   private String howToEndPause(Optional<PauseReport> report) {
@@ -165,14 +165,14 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
     return Texts.reason(report.error(), report.lastLine());
   }
 
-  Standstill brokerBlocked() {
+  StandstillReport brokerBlocked() {
     return of(
         Cause.BROKER_BLOCKED,
         "job %s gets no more items, because the broker has a memory or disk alarm and blocks its filler, %s. Free memory or disk space on the broker; rabbitmq-diagnostics alarms says which.",
         job.leader());
   }
 
-  Standstill workerError(WorkerInfo worker) {
+  StandstillReport workerError(WorkerInfo worker) {
     return of(
         Cause.WORKER_ERROR,
         "no item of job %s is running, and worker %s on %s reports: %s It continues by itself when that is resolved.",
@@ -181,7 +181,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         sentence(worker.error()));
   }
 
-  Standstill workerCannotJoin(WaitingWorker worker) {
+  StandstillReport workerCannotJoin(WaitingWorker worker) {
     return of(
         Cause.WORKER_ERROR,
         "no worker has joined job %s, and one on %s reports: %s It joins by itself when that is resolved.",
@@ -189,9 +189,9 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         sentence(worker.error()));
   }
 
-  Standstill lostHost() {
+  StandstillReport lostHost() {
     List<LostHost> hosts = LostHost.all(job);
-    return new Standstill(
+    return new StandstillReport(
         Cause.LOST_HOST,
         "job %s waits, because %s"
             .formatted(
@@ -203,7 +203,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
                     .collect(Collectors.joining("\n  "))));
   }
 
-  Standstill laterRound(LaterRound round) {
+  StandstillReport laterRound(LaterRound round) {
     String taken = Texts.count(round.taken(), "message");
     return round.isBeingTaken(job)
         ? of(
@@ -219,7 +219,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
             round.number());
   }
 
-  Standstill notSealed() {
+  StandstillReport notSealed() {
     if (job.submission().isPresent()) {
       return job.leader().isEmpty()
           ? of(
@@ -253,7 +253,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
             job.leader());
   }
 
-  Standstill itemsMissing(QueueState queue) {
+  StandstillReport itemsMissing(QueueState queue) {
     String reason =
         queue instanceof QueueState.Deleted
             ? " The queue has been deleted."
@@ -276,14 +276,14 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         : "The Job will fail, because nobody has its list. To run it again, delete it and submit it anew.";
   }
 
-  Standstill brokerUnreachable(String error) {
+  StandstillReport brokerUnreachable(String error) {
     return of(
         Cause.BROKER_UNREACHABLE,
         "no item of job %s is running, and the broker cannot be reached from here: %s If the workers cannot reach it either, they continue when it is back.",
         sentence(error));
   }
 
-  Standstill noWorker(Idle idle) {
+  StandstillReport noWorker(Idle idle) {
     StringBuilder details = new StringBuilder();
     idle.gaveUp()
         .ifPresent(it ->
@@ -308,7 +308,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
    *
    * @param howToResume how to start the Job's run again, or an empty text if there is no such run
    */
-  static String howToGetWorkers(JobSummary job, String howToResume, FrontEnd frontEnd) {
+  static String howToGetWorkers(JobSnapshot job, String howToResume, FrontEnd frontEnd) {
     Optional<Installation> installation = Installation.of(job.spec());
     if (installation.isPresent()) {
       return " Its workers are pods of an overlay. To see why none is running, use: kubectl -n %s get jobs,pods -l app.kubernetes.io/component=worker. If their Kubernetes Job has ended or is gone, start it again with k8s-manifests/run-job."
@@ -328,7 +328,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
     };
   }
 
-  Standstill noWorkerFits(SortedMap<Long, String> reasons) {
+  StandstillReport noWorkerFits(SortedMap<Long, String> reasons) {
     long first = reasons.firstKey();
     return of(
         Cause.NO_WORKER_FITS,
@@ -338,7 +338,7 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         commands().cancelItems(List.of(first)));
   }
 
-  Standstill endFails(Submission.End end) {
+  StandstillReport endFails(Submission.End end) {
     return of(
         Cause.END_UNHANDLED,
         "job %s has ended, but its onEnd has thrown %s%s It is called again until it returns, and the service's log has the stack trace.",
@@ -346,20 +346,20 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         end.error().isEmpty() ? "." : ", most recently: " + sentence(end.error()));
   }
 
-  Standstill endHangs(long millis) {
+  StandstillReport endHangs(long millis) {
     return of(
         Cause.END_UNHANDLED,
         "job %s has ended, but its onEnd has not returned after %s. If it hangs, restart its replica, and another one calls it again.",
         Texts.about(millis));
   }
 
-  Standstill endHasNoWorker() {
+  StandstillReport endHasNoWorker() {
     return of(
         Cause.END_UNHANDLED,
         "job %s has ended, and waits for its onEnd, but no running worker that matches its name has one. Start such a worker.");
   }
 
-  Standstill unknown(long idleMillis, QueueState queue) {
+  StandstillReport unknown(long idleMillis, QueueState queue) {
     List<String> facts = new ArrayList<>();
     job.responsiveWorkers().stream()
         .collect(
@@ -387,9 +387,9 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
   }
 
   /** Formats a message whose first argument is the Job's name. */
-  private Standstill of(Cause cause, String template, Object... further) {
+  private StandstillReport of(Cause cause, String template, Object... further) {
     List<Object> arguments = new ArrayList<>(List.of(job.job()));
     arguments.addAll(List.of(further));
-    return new Standstill(cause, template.formatted(arguments.toArray()));
+    return new StandstillReport(cause, template.formatted(arguments.toArray()));
   }
 }

@@ -12,17 +12,17 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.BlockedFiller;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.PlaceInLine;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
 import io.gleaner.ledger.WaitingOutputs;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.ledger.WorkerReport;
+import io.gleaner.ledger.WriteConditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 public record FactReader(
     LedgerCalls ledger,
     Supplier<QueueState> queue,
-    Function<JobSummary, String> howToResume,
+    Function<JobSnapshot, String> howToResume,
     FrontEnd frontEnd) {
   private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(1);
 
@@ -54,15 +54,15 @@ public record FactReader(
 
   /** Creates a reader whose advice is for the user who gets the ledger's notices. */
   public FactReader(
-      LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
+      LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSnapshot, String> howToResume) {
     this(ledger, queue, howToResume, ledger.retry().notices().frontEnd());
   }
 
   /** Returns why the Job stands still now, for a caller that has not been watching it. */
-  public Optional<Standstill> diagnose(JobSummary job) {
+  public Optional<StandstillReport> diagnose(JobSnapshot job) {
     try {
-      Optional<Standstill> found = lookAt(job);
-      Cause cause = found.map(Standstill::cause).orElse(null);
+      Optional<StandstillReport> found = lookAt(job);
+      Cause cause = found.map(StandstillReport::cause).orElse(null);
       if (cause == Cause.UNKNOWN || cause == Cause.ITEMS_MISSING) {
         // The look may have fallen between the end of a long item and the start of the next.
         new StopSignal().goOnOrThrow(SECOND_LOOK_AFTER);
@@ -74,7 +74,7 @@ public record FactReader(
     }
   }
 
-  private Optional<Standstill> lookAt(JobSummary job) {
+  private Optional<StandstillReport> lookAt(JobSnapshot job) {
     boolean needsProbe = !job.ended() && !job.view().suspended();
     Probe probe = needsProbe ? probe(job, Optional.empty()) : Probe.NONE;
     if (!mayRefuseWrites(probe.server())) {
@@ -90,7 +90,7 @@ public record FactReader(
   }
 
   /** Returns whether only a second look can tell if Redis is still refusing writes. */
-  private static boolean mayRefuseWrites(ServerState server) {
+  private static boolean mayRefuseWrites(WriteConditions server) {
     return server.refusedForMemory() > 0
         && server.maxBytes() > 0
         && !server.isOverMemoryLimit()
@@ -98,7 +98,7 @@ public record FactReader(
   }
 
   /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
-  Optional<Standstill> lookAt(JobSummary job, Probe probe) {
+  Optional<StandstillReport> lookAt(JobSnapshot job, Probe probe) {
     Optional<LaterRound> round =
         LaterRound.mayFollow(job) ? streams(it -> LaterRound.read(it, job)) : Optional.empty();
     if (round.isPresent()) {
@@ -114,7 +114,7 @@ public record FactReader(
   }
 
   /** Completes the facts with the positions of the Job's items, if advice may name one. */
-  Facts facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+  Facts facts(JobSnapshot job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
     boolean mayNameItem =
         waits.pause().isPresent() || job.soloWaiters().count() > 0 || probe.idle().isPresent();
     return mayNameItem && JobParameters.takesMessages(job.spec())
@@ -123,13 +123,13 @@ public record FactReader(
         : new Facts(job, unchangedMillis, waits, probe);
   }
 
-  static Standstill unreachable(GleanerException error) {
-    return new Standstill(
+  static StandstillReport unreachable(GleanerException error) {
+    return new StandstillReport(
         Cause.LEDGER_UNREACHABLE,
         "the Job cannot continue without its ledger: " + error.getMessage());
   }
 
-  Optional<JobSummary> summary() {
+  Optional<JobSnapshot> summary() {
     return ledger.reading().summary();
   }
 
@@ -155,9 +155,9 @@ public record FactReader(
    *
    * @param earlier the state of Redis at an earlier look, if no item has ended since
    */
-  Probe probe(JobSummary job, Optional<ServerState> earlier) {
+  Probe probe(JobSnapshot job, Optional<WriteConditions> earlier) {
     boolean isRunning = Diagnosis.isRunning(job);
-    ServerState server = ledger.askOnce(Ledger::serverState);
+    WriteConditions server = ledger.askOnce(Ledger::serverState);
     boolean refusesWrites = earlier.filter(server::hasRefusedWritesSince).isPresent();
     boolean outputWaits =
         job.leader().isEmpty() && job.leased() > 0 && streams(WaitingOutputs::exist);
@@ -172,7 +172,7 @@ public record FactReader(
         : new Probe(server, refusesWrites, outputWaits, Optional.of(idle(job, starts)));
   }
 
-  private Idle idle(JobSummary job, Starts starts) {
+  private Idle idle(JobSnapshot job, Starts starts) {
     boolean lacksWorkers = job.responsiveWorkers().isEmpty();
     boolean isDelayed = job.now() < starts.delayedUntil();
     // Workers set aside the items that are too large for them, so they are not idle then.
@@ -189,7 +189,7 @@ public record FactReader(
         lacksWorkers ? howToGetWorkers(job) : "");
   }
 
-  private String howToGetWorkers(JobSummary job) {
+  private String howToGetWorkers(JobSnapshot job) {
     return Explanations.howToGetWorkers(job, howToResume.apply(job), frontEnd);
   }
 

@@ -2,12 +2,12 @@ package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.PauseReport;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerReport;
+import io.gleaner.ledger.WriteConditions;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -18,13 +18,13 @@ import java.util.OptionalLong;
  * @param positions gives the numbers by which advice names items
  */
 public record Facts(
-    JobSummary job,
+    JobSnapshot job,
     OptionalLong unchangedMillis,
     Waits waits,
     Probe probe,
     MessagePositions positions) {
   /** Creates the facts of a Job whose numbers follow its indexes. */
-  public Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+  public Facts(JobSnapshot job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
     this(job, unchangedMillis, waits, probe, MessagePositions.NONE);
   }
 
@@ -52,9 +52,10 @@ public record Facts(
    * @param idle present only if no item seemed to run
    */
   public record Probe(
-      ServerState server, boolean refusesWrites, boolean outputWaits, Optional<Idle> idle) {
+      WriteConditions server, boolean refusesWrites, boolean outputWaits, Optional<Idle> idle) {
     /** The value for a Job that moves. */
-    public static final Probe NONE = new Probe(ServerState.HEALTHY, false, false, Optional.empty());
+    public static final Probe NONE =
+        new Probe(WriteConditions.HEALTHY, false, false, Optional.empty());
   }
 
   /**

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.SingleQuotes;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -15,18 +15,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A host of a Job, with those of its workers that do not answer but hold extended leases. */
-public record LostHost(JobSummary job, String name, List<RegisteredWorker> workers) {
+public record LostHost(JobSnapshot job, String name, List<RegisteredWorker> workers) {
   /** Returns the hosts whose workers have been silent for a whole lease, in the order of names. */
-  public static List<LostHost> all(JobSummary job) {
+  public static List<LostHost> all(JobSnapshot job) {
     return holders(job, job::isSilent);
   }
 
   /** Like {@link #all}, but also counts workers whose heartbeat is only overdue. */
-  public static List<LostHost> overdue(JobSummary job) {
+  public static List<LostHost> overdue(JobSnapshot job) {
     return holders(job, worker -> true);
   }
 
-  private static List<LostHost> holders(JobSummary job, Predicate<RegisteredWorker> wanted) {
+  private static List<LostHost> holders(JobSnapshot job, Predicate<RegisteredWorker> wanted) {
     return job.workers().stream()
         .filter(worker -> worker.heldItems() > 0 && wanted.test(worker))
         .collect(Collectors.groupingBy(it -> it.info().host(), TreeMap::new, Collectors.toList()))

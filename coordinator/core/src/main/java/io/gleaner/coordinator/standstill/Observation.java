@@ -4,9 +4,9 @@ import io.gleaner.coordinator.standstill.Facts.Probe;
 import io.gleaner.coordinator.standstill.Facts.Waits;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.PauseReport;
-import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.WriteConditions;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +36,7 @@ public final class Observation {
   private long nextProbeAt;
 
   /** The state of Redis at the latest probe, unless the Job has moved since. */
-  private Optional<ServerState> serverWhileStill = Optional.empty();
+  private Optional<WriteConditions> serverWhileStill = Optional.empty();
 
   /** True if the Job has a {@code Wait} rule, or an item has been seen to wait without one. */
   private boolean mayWait;
@@ -45,7 +45,7 @@ public final class Observation {
   private long reportsReadTo = -1;
   private long pauseCountsUntil = Long.MIN_VALUE;
 
-  private static List<Object> progressOf(JobSummary job) {
+  private static List<Object> progressOf(JobSnapshot job) {
     return List.of(
         job.generation(),
         job.done(),
@@ -56,7 +56,7 @@ public final class Observation {
   }
 
   /** Returns whether the Job has not moved since the latest summary that was noted. */
-  public boolean isUnchanged(JobSummary job) {
+  public boolean isUnchanged(JobSnapshot job) {
     return progress.equals(progressOf(job));
   }
 
@@ -66,7 +66,7 @@ public final class Observation {
   }
 
   /** Notes a summary, without reading anything. */
-  public void note(JobSummary job, long now) {
+  public void note(JobSnapshot job, long now) {
     seenAt = now;
     if (!isUnchanged(job)) {
       progress = progressOf(job);
@@ -95,7 +95,7 @@ public final class Observation {
   }
 
   /** Returns why the Job stands still, which may be that its ledger does not answer. */
-  public Optional<Standstill> diagnose(FactReader reader, JobSummary job, long now) {
+  public Optional<StandstillReport> diagnose(FactReader reader, JobSnapshot job, long now) {
     try {
       return Diagnosis.of(next(reader, job, now), reader.frontEnd());
     } catch (GleanerException e) {
@@ -104,7 +104,7 @@ public final class Observation {
   }
 
   /** Notes a summary, and returns the facts that belong to it. Throws if the ledger is silent. */
-  public Facts next(FactReader reader, JobSummary job, long now) {
+  public Facts next(FactReader reader, JobSnapshot job, long now) {
     note(job, now);
     if (now >= nextProbeAt && !job.ended() && !job.view().suspended()) {
       probe = reader.probe(job, serverWhileStill);
@@ -114,7 +114,7 @@ public final class Observation {
     return reader.facts(job, OptionalLong.of(now - changedAt), readWaits(reader, job, now), probe);
   }
 
-  private Waits readWaits(FactReader reader, JobSummary job, long now) {
+  private Waits readWaits(FactReader reader, JobSnapshot job, long now) {
     mayWait |=
         job.spec().retry().failures().pauses()
             || job.pausedMillis() > 0

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -33,9 +33,9 @@ public final class StandstillWatch implements AutoCloseable {
   private final Announcements announcements = new Announcements();
   private final AtomicBoolean started = new AtomicBoolean();
   private final StopSignal closed = new StopSignal();
-  private final AtomicReference<@Nullable JobSummary> supplied = new AtomicReference<>();
+  private final AtomicReference<@Nullable JobSnapshot> supplied = new AtomicReference<>();
   private volatile Set<Cause> explained = Set.of();
-  private volatile Optional<Standstill> current = Optional.empty();
+  private volatile Optional<StandstillReport> current = Optional.empty();
 
   /** When the last summary came. Like {@link #isOver}, only the watch's thread uses it. */
   private long summaryAt = nowMillis();
@@ -58,7 +58,7 @@ public final class StandstillWatch implements AutoCloseable {
   }
 
   /** Supplies a summary that the command has read anyway. */
-  public void observe(JobSummary job) {
+  public void observe(JobSnapshot job) {
     supplied.set(job);
   }
 
@@ -68,7 +68,7 @@ public final class StandstillWatch implements AutoCloseable {
   }
 
   /** Announces a cause that this summary shows, for a command that may end before the next look. */
-  public void announceNow(JobSummary job) {
+  public void announceNow(JobSnapshot job) {
     try {
       reader
           .lookAt(job, Facts.Probe.NONE)
@@ -80,12 +80,12 @@ public final class StandstillWatch implements AutoCloseable {
   }
 
   /** Returns the latest diagnosis, whether or not it has been announced. It does not block. */
-  public Optional<Standstill> current() {
+  public Optional<StandstillReport> current() {
     return current;
   }
 
   /** Diagnoses the Job anew, without what this watch has seen. */
-  public Optional<Standstill> diagnose(JobSummary job) {
+  public Optional<StandstillReport> diagnose(JobSnapshot job) {
     return reader.diagnose(job);
   }
 
@@ -99,8 +99,8 @@ public final class StandstillWatch implements AutoCloseable {
     }
   }
 
-  private Optional<JobSummary> nextSummary() {
-    JobSummary job = supplied.getAndSet(null);
+  private Optional<JobSnapshot> nextSummary() {
+    JobSnapshot job = supplied.getAndSet(null);
     if (job == null && (isOver || nowMillis() - summaryAt < MAX_SUMMARY_AGE_MILLIS)) {
       return Optional.empty();
     }
@@ -108,13 +108,13 @@ public final class StandstillWatch implements AutoCloseable {
     return job == null ? reader.summary() : Optional.of(job);
   }
 
-  private void look(JobSummary job) {
+  private void look(JobSnapshot job) {
     isOver = job.view().isOver();
     Facts facts = observation.next(reader, job, nowMillis());
     show(Diagnosis.of(facts, reader.frontEnd()), facts.unchangedMillis().orElseThrow());
   }
 
-  private void show(Optional<Standstill> found, long unchangedMillis) {
+  private void show(Optional<StandstillReport> found, long unchangedMillis) {
     current = found;
     announcements
         .next(found.filter(it -> !explained.contains(it.cause())), unchangedMillis, nowMillis())

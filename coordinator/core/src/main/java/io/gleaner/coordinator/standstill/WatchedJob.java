@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.Optional;
 
 /** A Job's latest state, and why it stands still if it does. */
-public record WatchedJob(JobSummary summary, Optional<Standstill> standstill) {}
+public record WatchedJob(JobSnapshot summary, Optional<StandstillReport> standstill) {}

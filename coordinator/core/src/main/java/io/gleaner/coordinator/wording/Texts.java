@@ -2,7 +2,7 @@ package io.gleaner.coordinator.wording;
 
 import io.gleaner.item.ErrorOutput;
 import io.gleaner.item.OneLine;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.platform.ThisHost;
 import java.util.LinkedHashSet;
@@ -50,7 +50,7 @@ public final class Texts {
    * "Interrupted" if it has neither a coordinator nor workers. A Job that was filled or submitted
    * needs no coordinator once its list is complete, and is "Waiting" while it has no workers.
    */
-  public static String status(JobSummary job) {
+  public static String status(JobSnapshot job) {
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
     boolean needsRun = job.submission().isEmpty() && LedgerParameters.of(job.spec()).namesWork();
     String idle = job.total() < 0 || needsRun ? "Interrupted" : "Waiting";

@@ -44,7 +44,10 @@ class AnnouncementsTest {
 
   private boolean isTold(Cause cause, long second, long unchangedSeconds) {
     return announcements
-        .next(Optional.of(new Standstill(cause, "why")), unchangedSeconds * 1_000, second * 1_000)
+        .next(
+            Optional.of(new StandstillReport(cause, "why")),
+            unchangedSeconds * 1_000,
+            second * 1_000)
         .isPresent();
   }
 }

@@ -45,7 +45,7 @@ public final class ProcessLauncher implements WorkerLauncher {
   private final StartedWorker.Starter program;
   private final Path logs;
   private final Duration grace;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final Supplier<String> ids;
   private final Map<String, WorkerProcess> workers = new ConcurrentHashMap<>();
 
@@ -54,7 +54,7 @@ public final class ProcessLauncher implements WorkerLauncher {
    * begin with the host name. {@link #close} waits for {@code grace} between SIGTERM and SIGKILL.
    */
   public ProcessLauncher(
-      StartedWorker.Starter program, Path logs, Duration grace, WorkerListener listener) {
+      StartedWorker.Starter program, Path logs, Duration grace, PoolListener listener) {
     this.program = program;
     this.ids = ids(ThisHost.name(), ProcessHandle.current().pid());
     this.logs = logs;

@@ -15,7 +15,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -183,7 +183,7 @@ public final class ReconciledPool implements WorkerPool {
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     if (misconfigured && status().atWork() == 0) {
       String kept = job.done() > 0 ? " Then resume with --job " + job.job() + "." : "";
       throw GleanerException.configuration(

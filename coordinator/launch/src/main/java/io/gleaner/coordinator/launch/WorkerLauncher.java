@@ -2,7 +2,7 @@ package io.gleaner.coordinator.launch;
 
 /**
  * Starts and stops single workers for a {@link ReconciledPool}. It reports the end of each worker
- * to the {@link WorkerListener} that it was created with.
+ * to the {@link PoolListener} that it was created with.
  */
 public interface WorkerLauncher extends AutoCloseable {
   /** Starts a worker and returns its id. Throws a transient error if it cannot be started. */

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.launch;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ public interface WorkerPool extends AutoCloseable {
    *
    * @param ready whether the Job's queue exists; no worker starts before it does
    */
-  void tick(JobSummary job, boolean ready, Instant now);
+  void tick(JobSnapshot job, boolean ready, Instant now);
 
   /**
    * Changes the run's parallelism, in the unit of its own {@code -p}. It takes effect with the next
@@ -49,7 +49,7 @@ public interface WorkerPool extends AutoCloseable {
    * Returns true if a worker is on its way that has not registered with the Job yet, and that may
    * run on another host than the others. Items that have failed then wait for it, for a while.
    */
-  default boolean expectsHosts(JobSummary job) {
+  default boolean expectsHosts(JobSnapshot job) {
     return false;
   }
 
@@ -101,7 +101,7 @@ public interface WorkerPool extends AutoCloseable {
   /** Asks all workers to stop gracefully and starts no more. It is called until none is left. */
   void dismiss(Instant now);
 
-  /** Applies the run's verdict on a worker that was reported to the {@link WorkerListener}. */
+  /** Applies the run's verdict on a worker that was reported to the {@link PoolListener}. */
   default void settle(String workerId, WorkerEnd end, Instant now) {}
 
   /** Counts an excused worker towards the back-off limit, because none of its items killed it. */

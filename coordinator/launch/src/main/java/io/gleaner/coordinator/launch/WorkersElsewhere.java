@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.launch;
 
 import io.gleaner.coordinator.launch.WorkerPool.Status;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,9 +12,9 @@ import java.util.function.Function;
  * to end.
  */
 public final class WorkersElsewhere implements WorkerPool {
-  private final Function<JobSummary, Optional<String>> failureReason;
+  private final Function<JobSnapshot, Optional<String>> failureReason;
   private final Runnable closing;
-  private Consumer<JobSummary> observer = job -> {};
+  private Consumer<JobSnapshot> observer = job -> {};
 
   private Status status = new Status(0, false, Optional.empty());
 
@@ -25,19 +25,19 @@ public final class WorkersElsewhere implements WorkerPool {
    *     is called several times a second
    * @param closing releases the resources that {@code failureReason} uses
    */
-  public WorkersElsewhere(Function<JobSummary, Optional<String>> failureReason, Runnable closing) {
+  public WorkersElsewhere(Function<JobSnapshot, Optional<String>> failureReason, Runnable closing) {
     this.failureReason = failureReason;
     this.closing = closing;
   }
 
   /** Passes the Job's state to a consumer at every tick, also after the Job has ended. */
-  public WorkersElsewhere observedBy(Consumer<JobSummary> consumer) {
+  public WorkersElsewhere observedBy(Consumer<JobSnapshot> consumer) {
     observer = consumer;
     return this;
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     observer.accept(job);
     boolean ended = job.ended();
     status =

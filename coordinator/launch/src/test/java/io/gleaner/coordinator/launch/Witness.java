@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** Remembers all that a launcher tells, in order. */
-final class Witness implements WorkerListener {
+final class Witness implements PoolListener {
   private final Queue<Told> told = new ConcurrentLinkedQueue<>();
   private final Consumer<String> atEnd;
 

@@ -4,9 +4,9 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.launch.Leftover;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.ReconciledPool;
 import io.gleaner.coordinator.launch.WorkerLauncher;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.ItemNeeds;
@@ -39,7 +39,7 @@ public interface WorkerBackend extends AutoCloseable {
    *
    * @param listener is told what the workers print and what becomes of each
    */
-  WorkerPool start(OpenJob job, WorkerListener listener);
+  WorkerPool start(OpenJob job, PoolListener listener);
 
   /**
    * Returns whether the pool will take over these workers of an earlier run. The run stops all

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.FailingHost;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +41,7 @@ final class BadHosts {
     session.asLeader(LedgerRequest.ForgetHosts::new);
   }
 
-  void reconcile(JobSummary job, WorkerPool pool) {
+  void reconcile(JobSnapshot job, WorkerPool pool) {
     if (!job.ended() && pool.expectsHosts(job) != expecting) {
       expecting = !expecting;
       session.asLeader(token -> new LedgerRequest.ExpectHosts(token, expecting));

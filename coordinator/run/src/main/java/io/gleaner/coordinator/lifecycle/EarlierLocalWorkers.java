@@ -2,7 +2,7 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.config.LocalWorkers;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.process.LeftoverProcesses;
 import io.gleaner.statefolder.StateFolder;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ public final class EarlierLocalWorkers {
   }
 
   /** Returns true if no worker but these can still be running an item. */
-  public boolean areTheOnlyOnes(JobSummary job) {
+  public boolean areTheOnlyOnes(JobSnapshot job) {
     return job.workers().stream()
         .filter(
             worker -> job.isLive(worker) || job.now() - worker.seenAt() < LONGEST_SILENCE_MILLIS)
@@ -38,7 +38,7 @@ public final class EarlierLocalWorkers {
   /**
    * Frees the items of the workers that have exited by now. One of them may have killed the run.
    */
-  public void freeItems(JobSession session, JobSummary job) {
+  public void freeItems(JobSession session, JobSnapshot job) {
     for (String id : ids.stream().filter(records::hasExited).toList()) {
       if (job.workers().stream().anyMatch(worker -> worker.info().id().equals(id))) {
         LeftoverProcesses.kill(id);

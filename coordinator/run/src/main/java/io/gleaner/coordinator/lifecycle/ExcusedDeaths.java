@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.time.Duration;
@@ -61,7 +61,7 @@ public final class ExcusedDeaths {
    * Returns and forgets the dead workers whose items have all succeeded since, so that no item
    * explains their deaths.
    */
-  public List<String> takeUnexplained(JobSummary job, Outcomes outcomes, Instant now) {
+  public List<String> takeUnexplained(JobSnapshot job, Outcomes outcomes, Instant now) {
     long endedItems = job.done() + job.failed();
     if (undecided.isEmpty()
         || job.ended()

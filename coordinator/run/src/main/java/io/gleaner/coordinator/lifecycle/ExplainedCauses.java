@@ -2,7 +2,7 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -25,7 +25,7 @@ final class ExplainedCauses {
   }
 
   /** Returns the causes for a process that also drives a pool of workers. */
-  static Set<Cause> ofRun(JobSummary job, WorkerPool workers) {
+  static Set<Cause> ofRun(JobSnapshot job, WorkerPool workers) {
     Set<Cause> causes = EnumSet.copyOf(OF_FILLER);
     if (workers.startsWorkers()) {
       causes.add(Cause.NO_WORKER);

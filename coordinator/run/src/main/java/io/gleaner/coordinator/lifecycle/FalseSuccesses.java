@@ -9,7 +9,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.ledger.Phase;
@@ -118,7 +118,7 @@ public final class FalseSuccesses {
    * Throws if something is wrong that {@link #retract} could not turn into a failed item. Call it
    * once the results have been delivered. It does nothing unless the Job is complete.
    */
-  public void requireNoneLeft(JobSummary job) {
+  public void requireNoneLeft(JobSnapshot job) {
     if (job.view().phase() != Phase.COMPLETE) {
       return;
     }

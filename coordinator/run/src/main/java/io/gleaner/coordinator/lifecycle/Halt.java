@@ -3,7 +3,7 @@ package io.gleaner.coordinator.lifecycle;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.RateChange;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -74,7 +74,7 @@ public record Halt(boolean waits, long failures, boolean percent) {
   }
 
   /** Applies the rule to the Job as it was just seen. Cancelled items do not count as failures. */
-  public void enforce(JobSession session, JobSummary job, OptionalLong total) {
+  public void enforce(JobSession session, JobSnapshot job, OptionalLong total) {
     if (job.ended() || !isReached(job.failed() - job.cancelled(), total)) {
       return;
     }

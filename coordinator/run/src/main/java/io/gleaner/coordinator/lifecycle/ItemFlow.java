@@ -10,7 +10,7 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.collect.CollectorPace;
 import io.gleaner.coordinator.results.output.Results;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class ItemFlow {
         new CollectorPace(
             () -> withoutResult(items, results),
             () -> loop.seen().stream().anyMatch(job -> job.total() >= 0)));
-    JobSummary end;
+    JobSnapshot end;
     try {
       end = loop.watch(workers);
     } finally {

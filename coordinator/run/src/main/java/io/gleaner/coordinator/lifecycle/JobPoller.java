@@ -2,7 +2,7 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.List;
@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 /** Reads a Job's state for a {@link PollingLoop}, and tells the user what has happened to it. */
 final class JobPoller {
   private final JobSession session;
-  private final BiConsumer<JobSummary, OptionalLong> progress;
+  private final BiConsumer<JobSnapshot, OptionalLong> progress;
   private final Notices notices;
   private final LostHosts lostHosts = new LostHosts();
   private Supplier<OptionalLong> inputTotal = OptionalLong::empty;
-  private volatile List<JobSummary> seen = List.of();
+  private volatile List<JobSnapshot> seen = List.of();
   private boolean isolationAnnounced;
 
-  JobPoller(JobSession session, BiConsumer<JobSummary, OptionalLong> progress, Notices notices) {
+  JobPoller(JobSession session, BiConsumer<JobSnapshot, OptionalLong> progress, Notices notices) {
     this.session = session;
     this.progress = progress;
     this.notices = notices;
@@ -32,12 +32,12 @@ final class JobPoller {
   }
 
   /** Returns the latest state, or an empty list before the first poll. Any thread may call it. */
-  List<JobSummary> seen() {
+  List<JobSnapshot> seen() {
     return seen;
   }
 
-  JobSummary poll() {
-    JobSummary job = session.summary();
+  JobSnapshot poll() {
+    JobSnapshot job = session.summary();
     long deadline = job.spec().activeDeadlineMillis();
     if (deadline != LedgerSpec.UNSET && !job.ended() && job.now() >= job.openedAt() + deadline) {
       // The ledger checks the deadline only when it handles a request, and there may have been
@@ -54,12 +54,12 @@ final class JobPoller {
   }
 
   /** Tells what remains to be said when the loop ends. */
-  void finish(JobSummary end) {
+  void finish(JobSnapshot end) {
     session.calls().discards().takeAll().forEach(notices::say);
     LostHosts.leftRunning(end).forEach(notices::say);
   }
 
-  private void announceIsolation(JobSummary job) {
+  private void announceIsolation(JobSnapshot job) {
     if (!isolationAnnounced
         && job.workers().stream().anyMatch(w -> w.info().state().equals(WorkerInfo.ISOLATING))) {
       isolationAnnounced = true;

@@ -51,7 +51,7 @@ import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.platform.ExpectedVariables;
 import io.gleaner.platform.OperatingSystem;
@@ -116,7 +116,7 @@ public final class JobRun implements AutoCloseable {
   private volatile @Nullable Results results;
 
   /** The Job's state when the run started or reopened it. */
-  private @Nullable JobSummary found;
+  private @Nullable JobSnapshot found;
 
   private JobRun(
       JobHome home,
@@ -203,7 +203,7 @@ public final class JobRun implements AutoCloseable {
             session().spec().lineage(files().uid()),
             description.handler(),
             owner.notices());
-    JobSummary job = session().summary();
+    JobSnapshot job = session().summary();
     SlurmVariables script = new SlurmVariables(description, env);
     List<String> advice = backend.adviceOn(script, owner.naming());
     if (!advice.isEmpty() && !job.ended()) {
@@ -250,7 +250,7 @@ public final class JobRun implements AutoCloseable {
    * Waits until this process leads the Job, and opens the results and the input. Returns the state
    * in which it found the Job.
    */
-  public JobSummary start(RunOwner owner) {
+  public JobSnapshot start(RunOwner owner) {
     lead();
     Optional<Work> work = Optional.ofNullable(adopted).map(it -> workOf(it, owner));
     Results opened = openLog(owner);
@@ -263,7 +263,7 @@ public final class JobRun implements AutoCloseable {
     if (owner.extendsInput() && !session().opened().created()) {
       pipeline.unseal();
     }
-    JobSummary job = session().summary();
+    JobSnapshot job = session().summary();
     if (!job.ended()) {
       work.ifPresent(it -> stampFiles(it, owner));
     }
@@ -281,7 +281,7 @@ public final class JobRun implements AutoCloseable {
    * already, only its results are collected and shown.
    */
   public RunEnd runToEnd(RunOwner owner) {
-    JobSummary before = Objects.requireNonNull(found, NOT_STARTED);
+    JobSnapshot before = Objects.requireNonNull(found, NOT_STARTED);
     RunEnd end = before.ended() ? showEnded(owner, before) : work(owner, backend);
     if (!pipeline.isStopped()) {
       workWatch().finish(owner);
@@ -289,11 +289,11 @@ public final class JobRun implements AutoCloseable {
     return end;
   }
 
-  private RunEnd showEnded(RunOwner owner, JobSummary before) {
+  private RunEnd showEnded(RunOwner owner, JobSnapshot before) {
     compareInput(owner);
     pipeline.reportUncomparedImage(owner);
     if (home.isApplied()) {
-      JobSummary end = pipeline.awaitWorkers(backend, owner);
+      JobSnapshot end = pipeline.awaitWorkers(backend, owner);
       Collector.showNow(session(), results());
       return new RunEnd(end, /* shown= */ true);
     }
@@ -476,7 +476,7 @@ public final class JobRun implements AutoCloseable {
   }
 
   /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
-  public List<JobSummary> seen() {
+  public List<JobSnapshot> seen() {
     return pipeline.seen();
   }
 
@@ -647,10 +647,10 @@ public final class JobRun implements AutoCloseable {
       return;
     }
     Leftovers remaining = new Leftovers(home.leftovers(files().folder(), env));
-    if (!pipeline.isStopped() && seen().stream().noneMatch(JobSummary::ended)) {
+    if (!pipeline.isStopped() && seen().stream().noneMatch(JobSnapshot::ended)) {
       return;
     }
-    for (JobSummary last : seen()) {
+    for (JobSnapshot last : seen()) {
       // The user has been told about lost hosts, and does not wait for them again.
       remaining =
           remaining

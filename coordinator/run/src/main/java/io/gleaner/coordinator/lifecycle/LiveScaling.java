@@ -5,7 +5,7 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ScaleMessage;
@@ -54,7 +54,7 @@ final class LiveScaling implements Ledger.Hints {
 
   /** Answers the requests that have arrived, and tells the workers whose slots must change. */
   void reconcile(
-      JobSession session, JobSummary job, WorkerPool pool, Instant now, Notices notices) {
+      JobSession session, JobSnapshot job, WorkerPool pool, Instant now, Notices notices) {
     for (Received next = requests.poll(); next != null; next = requests.poll()) {
       ScaleMessage.Request request = next.request();
       if (System.nanoTime() - next.atNanos() < MAX_REQUEST_AGE.toNanos()) {
@@ -79,11 +79,11 @@ final class LiveScaling implements Ledger.Hints {
   }
 
   private void tellWorkers(
-      JobSession session, JobSummary job, Map<String, Integer> wanted, Instant now) {
+      JobSession session, JobSnapshot job, Map<String, Integer> wanted, Instant now) {
     boolean repeat = !now.isBefore(repeatAt);
     Map<String, Integer> registered = new HashMap<>();
     Map<String, Integer> changes = new TreeMap<>();
-    for (JobSummary.RegisteredWorker worker : job.workers()) {
+    for (JobSnapshot.RegisteredWorker worker : job.workers()) {
       String id = worker.info().id();
       Integer slots = wanted.get(id);
       if (slots != null) {

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.standstill.LostHost;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ final class LostHosts {
   private long watchingSince;
 
   /** Returns a sentence for each host that was lost or has come back since the last poll. */
-  List<String> changes(JobSummary job) {
+  List<String> changes(JobSnapshot job) {
     // After a pause or a restart of this process, workers need a moment to be heard again.
     long moment = job.spec().shortLeaseMillis() * 2 / 3;
     watchingSince = job.now() - polledAt > moment ? job.now() : watchingSince;
@@ -42,7 +42,7 @@ final class LostHosts {
   }
 
   /** Other workers on the same host do not count, because they may have answered all along. */
-  private static boolean anyAnswers(JobSummary job, List<RegisteredWorker> lost) {
+  private static boolean anyAnswers(JobSnapshot job, List<RegisteredWorker> lost) {
     Set<String> ids = lost.stream().map(it -> it.info().id()).collect(Collectors.toSet());
     return job.workers().stream().anyMatch(it -> ids.contains(it.info().id()) && !job.isSilent(it));
   }
@@ -52,7 +52,7 @@ final class LostHosts {
   }
 
   /** Returns a sentence for each host whose items a run that is stopping could not stop. */
-  static List<String> leftRunning(JobSummary job) {
+  static List<String> leftRunning(JobSnapshot job) {
     return LostHost.overdue(job).stream()
         .map(it ->
             "%s does not answer, and may go on running %s.".formatted(it.name(), it.holding()))

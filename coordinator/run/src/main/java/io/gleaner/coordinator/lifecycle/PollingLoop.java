@@ -8,7 +8,7 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * times a second, and whenever the ledger announces a change. An {@link ItemFlow} fills the Job and
  * collects its results meanwhile, unless another process does.
  */
-public final class PollingLoop implements WorkerEvents.LoopState {
+public final class PollingLoop implements BackendEvents.LoopState {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final JobSession session;
@@ -34,7 +34,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
   private final Notices notices;
   private final LoopEvents events;
   private final JobPoller poller;
-  private final WorkerEvents listener;
+  private final BackendEvents listener;
 
   /** A monotonic clock, so that changing the system time does not lengthen a worker's back-off. */
   private final InstantSource time = SteadyClock.start();
@@ -64,7 +64,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
   public PollingLoop(
       JobSession session,
       StopSignal stop,
-      BiConsumer<JobSummary, OptionalLong> progress,
+      BiConsumer<JobSnapshot, OptionalLong> progress,
       Notices notices) {
     this.session = session;
     this.stop = stop;
@@ -72,7 +72,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
     this.events = new LoopEvents(stop);
     this.pacing = events::await;
     this.poller = new JobPoller(session, progress, notices);
-    this.listener = new WorkerEvents(session, events, poller, notices, time, this);
+    this.listener = new BackendEvents(session, events, poller, notices, time, this);
   }
 
   /** Replaces the wait between two polls. Tests use this to control the loop. */
@@ -88,7 +88,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
   }
 
   /** Returns the receiver of the backend's reports about the workers. */
-  WorkerEvents listener() {
+  BackendEvents listener() {
     return listener;
   }
 
@@ -107,7 +107,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
    * Returns the Job's state at the latest poll, or an empty list before the first. May be called
    * from any thread.
    */
-  public List<JobSummary> seen() {
+  public List<JobSnapshot> seen() {
     return poller.seen();
   }
 
@@ -136,7 +136,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
    * Runs the workers, without filling or collecting, until none is left and either the Job needs no
    * more or the run is stopped. Returns the Job's state at that point, which is durable.
    */
-  public JobSummary watch(WorkerPool workers) {
+  public JobSnapshot watch(WorkerPool workers) {
     listener.settleIn(workers);
     session
         .calls()
@@ -150,7 +150,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
             });
     boolean keepRunning = true;
     while (true) {
-      JobSummary job = poller.poll();
+      JobSnapshot job = poller.poll();
       stopping =
           !keepRunning || stop.requested() || failure != null || isCancelledWithLostHost(job);
       if (stopping) {
@@ -179,7 +179,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
         if (failure != null) {
           throw failure;
         }
-        JobSummary end = session.durably(session::summary);
+        JobSnapshot end = session.durably(session::summary);
         if (!stopping) {
           // Check again with the durable state, because a crash of Redis may have undone the Job's
           // end.
@@ -195,7 +195,7 @@ public final class PollingLoop implements WorkerEvents.LoopState {
   }
 
   /** Whoever cancels a run does not want to wait for the leases of a lost host. */
-  private boolean isCancelledWithLostHost(JobSummary job) {
+  private boolean isCancelledWithLostHost(JobSnapshot job) {
     return badHosts != null && job.view().reason().equals(JobView.CANCELLED) && job.hasLostHolder();
   }
 

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.files.LastProgress;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.statefolder.EmbeddedRun;
 import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
@@ -29,11 +29,11 @@ final class ProgressNotes implements AutoCloseable {
 
   private final StateFolder folder;
   private final KeptItems kept;
-  private final Supplier<List<JobSummary>> seen;
+  private final Supplier<List<JobSnapshot>> seen;
   private final StopSignal closed = new StopSignal();
   private @Nullable LastProgress written;
 
-  private ProgressNotes(JobFiles files, Supplier<List<JobSummary>> seen) {
+  private ProgressNotes(JobFiles files, Supplier<List<JobSnapshot>> seen) {
     this.folder = files.folder();
     this.kept = files.earlier().kept();
     this.seen = seen;
@@ -43,7 +43,7 @@ final class ProgressNotes implements AutoCloseable {
    * Starts noting what {@code seen} returns. A run that ends within the first interval notes
    * nothing.
    */
-  static ProgressNotes start(JobFiles files, Supplier<List<JobSummary>> seen) {
+  static ProgressNotes start(JobFiles files, Supplier<List<JobSnapshot>> seen) {
     ProgressNotes notes = new ProgressNotes(files, seen);
     if (Files.exists(files.folder().file(EmbeddedRun.URI_FILE))) {
       Background.repeat("progress notes", INTERVAL, notes.closed, notes::update);
@@ -52,7 +52,7 @@ final class ProgressNotes implements AutoCloseable {
   }
 
   private synchronized void update() {
-    for (JobSummary job : seen.get()) {
+    for (JobSnapshot job : seen.get()) {
       LastProgress now = LastProgress.of(job, ListCounts.of(job, OptionalLong.empty(), kept));
       try {
         if (!closed.requested() && !now.equals(written)) {

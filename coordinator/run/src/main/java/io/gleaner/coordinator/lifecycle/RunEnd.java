@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 
 /**
  * The outcome of a run.
@@ -9,4 +9,4 @@ import io.gleaner.ledger.JobSummary;
  *     stopped
  * @param shown whether all results were printed
  */
-public record RunEnd(JobSummary job, boolean shown) {}
+public record RunEnd(JobSnapshot job, boolean shown) {}

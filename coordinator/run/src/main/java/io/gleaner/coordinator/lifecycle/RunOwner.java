@@ -8,7 +8,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ColumnRecord;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,7 +96,7 @@ public interface RunOwner {
   }
 
   /** Reports the state in which {@link JobRun#start} found the Job, before the input is opened. */
-  default void found(JobSummary job) {}
+  default void found(JobSnapshot job) {}
 
   /** Runs {@code work}, which lasts as long as the workers do, and may show something meanwhile. */
   default RunEnd whileWorking(ItemSource input, Results results, Supplier<RunEnd> work) {
@@ -104,7 +104,7 @@ public interface RunOwner {
   }
 
   /** Reports the Job's state several times a second, with the number of items once it is known. */
-  default void progress(JobSummary job, OptionalLong total) {}
+  default void progress(JobSnapshot job, OptionalLong total) {}
 
   /** Returns how advice for the owner's user is worded. */
   default FrontEnd frontEnd() {

@@ -30,7 +30,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.HandlerSettings;
@@ -255,7 +255,7 @@ final class RunPipeline {
   }
 
   /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
-  JobSummary awaitWorkers(WorkerBackend backend, RunOwner owner) {
+  JobSnapshot awaitWorkers(WorkerBackend backend, RunOwner owner) {
     return withWorkers(backend, owner, /* hasPrintedResults= */ () -> true, PollingLoop::watch);
   }
 
@@ -267,7 +267,7 @@ final class RunPipeline {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
     EditedSources edited = new EditedSources(edits, job.files(), owner);
     WorkerReports reports = new WorkerReports(session, owner, hasPrintedResults);
-    BiConsumer<JobSummary, OptionalLong> polled =
+    BiConsumer<JobSnapshot, OptionalLong> polled =
         (state, total) -> {
           job.files().folder().requireNotReplaced();
           earlier.freeItems(session, state);
@@ -309,7 +309,7 @@ final class RunPipeline {
         }
         reports.finish(workers, stop);
         edited.finish(
-            running.seen().stream().anyMatch(JobSummary::ended)
+            running.seen().stream().anyMatch(JobSnapshot::ended)
                 ? OptionalLong.of(latestStart.get())
                 : OptionalLong.empty());
         return end;
@@ -333,7 +333,7 @@ final class RunPipeline {
    */
   private void awaitJoinedWorkers() {
     long deadline = System.nanoTime() + JOINED_WORKERS_TIMEOUT.toNanos();
-    JobSummary seen = session.summary();
+    JobSnapshot seen = session.summary();
     while (seen.ended()
         && seen.workers().stream().anyMatch(Predicate.not(seen::isSilent))
         && System.nanoTime() - deadline < 0
@@ -396,7 +396,7 @@ final class RunPipeline {
     var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
   }
 
-  List<JobSummary> seen() {
+  List<JobSnapshot> seen() {
     PollingLoop running = loop;
     return running == null ? List.of() : running.seen();
   }

@@ -13,7 +13,7 @@ import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.PythonHandler;
 import java.util.List;
@@ -53,7 +53,7 @@ final class SourceCheck {
    * @param checkpoints whether items may continue from the checkpoints of an earlier run
    */
   SourceWatch begin(JobSession session, boolean checkpoints, boolean accepts, JobNotes notes) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     long finished = finished(job);
     boolean hasResults = finished > 0 || checkpoints;
     boolean compares = hasResults && !accepts && !isExempt;
@@ -70,7 +70,7 @@ final class SourceCheck {
   }
 
   /** Throws if code was edited, or an image was replaced, between the results of the Job. */
-  void requireOneWork(JobSummary job) {
+  void requireOneWork(JobSnapshot job) {
     if (!isExempt) {
       SourceChanges changes = ResultSources.changes(files, sources);
       refuse(job, changes.only(it -> it == Role.EDIT || it == Role.IMAGE).clauses(), finished(job));
@@ -78,13 +78,13 @@ final class SourceCheck {
   }
 
   /** The ledger of a refreshed Job has the earlier results too, once it has been told of them. */
-  private long finished(JobSummary job) {
+  private long finished(JobSnapshot job) {
     EarlierResults earlier = files.earlier();
     int standing = earlier.standing().cardinality();
     return earlier.rewritten() == null ? job.done() + standing : Math.max(job.done(), standing);
   }
 
-  private void refuse(JobSummary job, List<String> changes, long finished) {
+  private void refuse(JobSnapshot job, List<String> changes, long finished) {
     if (!changes.isEmpty()) {
       String again =
           ChoiceNeededException.toRunAgain(

@@ -9,7 +9,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.watch.statistics.WeightedEstimate;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerRequest;
@@ -87,7 +87,7 @@ final class TimeLeftReporter implements AutoCloseable {
     finished.forEach(sample -> estimate.finished(sample.index(), sample.millis()));
     estimate.setEnded(session.read(LedgerReading::settled));
     List<LeasedItem> leased = session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     Map<Long, Long> running = new HashMap<>();
     leased.forEach(item -> running.merge(item.index(), job.now() - item.grantedAt(), Math::max));
     long byRateLimit = job.waiting() * (job.spec().stepMicros() / 1000);

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.lifecycle;
 import io.gleaner.command.WorkFingerprint;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.platform.ThisHost;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class WorkWatch {
     acceptsFirstWorker = newCommand;
     if (newCommand) {
       // An unfinished Job without workers accepts the command of the next worker to join.
-      JobSummary job = session.summary();
+      JobSnapshot job = session.summary();
       session.acceptWork(job.ended() || job.hasLiveWorkers() ? record.newWork() : Provenance.NEXT);
     }
   }
@@ -87,7 +87,7 @@ public final class WorkWatch {
    * Looks for other work now and then. What earlier workers have left may be out of date until a
    * current one has reported.
    */
-  void poll(JobSummary job, RunOwner owner) {
+  void poll(JobSnapshot job, RunOwner owner) {
     if (!told && System.nanoTime() - nextPollNanos >= 0) {
       nextPollNanos = System.nanoTime() + POLL_INTERVAL.toNanos();
       Provenance record = read(job.workers());
@@ -109,7 +109,7 @@ public final class WorkWatch {
     told = record.differs();
   }
 
-  private Provenance read(List<JobSummary.RegisteredWorker> registered) {
+  private Provenance read(List<JobSnapshot.RegisteredWorker> registered) {
     if (session.calls().breaks() != breaksWhenRecorded) {
       recordRun();
     }

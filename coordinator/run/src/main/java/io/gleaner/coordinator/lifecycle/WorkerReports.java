@@ -6,7 +6,7 @@ import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.ledger.WorkerReport;
@@ -49,7 +49,7 @@ final class WorkerReports {
   }
 
   /** Looks for reports if more items have ended. A worker sends them before it commits the item. */
-  void check(JobSummary job) {
+  void check(JobSnapshot job) {
     if (job.done() + job.failed() != ended) {
       ended = job.done() + job.failed();
       show();

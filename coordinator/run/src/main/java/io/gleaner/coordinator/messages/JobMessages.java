@@ -22,7 +22,7 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.MessageMark;
 import io.gleaner.metrics.MetricsServer;
@@ -104,7 +104,7 @@ public final class JobMessages implements AutoCloseable {
 
   /** Returns the sentences that say how to go on after the files of a Job have been lost. */
   public static String adviceOnLostFiles(JobSession session) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     long later = session.laterRound().map(LaterRound::taken).orElse(0L);
     return "Logged messages that have failed or have not run: %s. To go on with only new messages, run gleaner delete %s, and move the message log away."
         .formatted(Texts.number(job.filled() - job.done() + later), job.job());
@@ -172,7 +172,7 @@ public final class JobMessages implements AutoCloseable {
    * Checks the log against an existing Job, and prepares it for what is decided. Throws a
    * configuration error for a refusal. No message is taken yet.
    */
-  public RoundDecision decide(JobSummary found, boolean update, boolean redo) {
+  public RoundDecision decide(JobSnapshot found, boolean update, boolean redo) {
     int round = requireLogOf(found);
     long later = state().items() - state().itemsThrough(round);
     RoundDecision decision = RoundDecision.of(JobState.of(found), later > 0, update, redo);
@@ -212,7 +212,7 @@ public final class JobMessages implements AutoCloseable {
   }
 
   /** Returns the last round of a Job, or throws unless the log is the one that it was made from. */
-  private int requireLogOf(JobSummary found) {
+  private int requireLogOf(JobSnapshot found) {
     InputRule rule = JobParameters.inputRule(found.spec().parameters());
     LogLine.Header header = state().header().orElseThrow(this::missingLog);
     GleanerException.refuseIf(

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.messages;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.WatchedJob;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -45,7 +45,7 @@ final class LaterRoundReport {
             .calls()
             .streams(
                 it -> LaterRound.store(it, number, taken.getAsLong(), session.holder(), closed));
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     cancelled = round.cancelled();
     watched = List.of(new WatchedJob(round.applyTo(job), Diagnosis.of(job, round)));
   }

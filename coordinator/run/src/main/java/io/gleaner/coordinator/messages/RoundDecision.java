@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.messages;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 
 /** What a command does with a Job that takes messages, and with the Job's log. */
 public enum RoundDecision {
@@ -26,7 +26,7 @@ public enum RoundDecision {
     SEALED,
     ENDED;
 
-    public static JobState of(JobSummary job) {
+    public static JobState of(JobSnapshot job) {
       if (job.ended()) {
         return ENDED;
       }

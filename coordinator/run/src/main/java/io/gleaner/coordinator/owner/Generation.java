@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One owner's turn with a state folder, stored as {@code owners/NUMBER}. The highest number counts.
  *
- * <p>That folder holds the {@link Claim}, and a workspace that is named by the owner's token and
- * holds the heartbeat. The owner releases the state folder by deleting the heartbeat. A successor
- * removes the whole generation, after which no path through the workspace leads anywhere.
+ * <p>That folder holds the {@link OwnerRecord}, and a workspace that is named by the owner's token
+ * and holds the heartbeat. The owner releases the state folder by deleting the heartbeat. A
+ * successor removes the whole generation, after which no path through the workspace leads anywhere.
  *
  * @param number 0 if the state folder has never been claimed
  * @param claim null if there is none, or if it is damaged
  */
-record Generation(StateFolder folder, long number, @Nullable Claim claim) {
+record Generation(StateFolder folder, long number, @Nullable OwnerRecord claim) {
   private static final String OWNERS = StateEntry.OWNERS.fileName();
   private static final String CLAIM = "claim";
   private static final String HEARTBEAT = "heartbeat";
@@ -40,7 +40,7 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
       Optional<String> text = read(path(folder, number).resolve(CLAIM));
       if (text.isPresent() || number == highestNumber(folder)) {
         return new Generation(
-            folder, number, text.isPresent() ? Claim.parse(text.get()).orElse(null) : null);
+            folder, number, text.isPresent() ? OwnerRecord.parse(text.get()).orElse(null) : null);
       }
     }
   }
@@ -51,7 +51,7 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
    *
    * @param takeover whether this generation's owner may still be alive
    */
-  Optional<Generation> createNext(Claim successor, boolean takeover) throws IOException {
+  Optional<Generation> createNext(OwnerRecord successor, boolean takeover) throws IOException {
     Generation next = new Generation(folder, number + 1, successor);
     String token = successor.owner().token();
     Path draft = folder.createFolder(OWNERS).resolve("." + token);

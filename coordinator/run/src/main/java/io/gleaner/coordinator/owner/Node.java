@@ -70,7 +70,7 @@ record Node(Machine machine, String lockName, Duration beatInterval) {
 
   /** Returns whether a generation's owner may be alive even if this node can take the lock. */
   boolean isOwnedElsewhere(Generation generation) throws IOException {
-    Claim claim = generation.claim();
+    OwnerRecord claim = generation.claim();
     return claim != null
         && generation.heartbeat().isPresent()
         && !claim.isLocalTo(machine, LockFile.identity(lockFile(generation.folder())));

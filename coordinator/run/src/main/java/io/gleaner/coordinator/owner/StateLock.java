@@ -142,7 +142,8 @@ public final class StateLock implements AutoCloseable {
 
   private static Generation nextGeneration(Node node, StateFolder folder, @Nullable Owner silent)
       throws IOException {
-    Claim claim = Claim.create(node.machine(), LockFile.identity(node.lockFile(folder)));
+    OwnerRecord claim =
+        OwnerRecord.create(node.machine(), LockFile.identity(node.lockFile(folder)));
     while (true) {
       Generation latest = predecessor(node, folder, silent);
       Optional<Generation> next = latest.createNext(claim, node.isOwnedElsewhere(latest));

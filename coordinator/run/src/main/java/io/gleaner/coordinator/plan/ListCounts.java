@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.plan;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.OptionalLong;
 
 /**
@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  */
 public record ListCounts(OptionalLong total, long filled, long done, long waiting, long kept) {
   /** Returns the ledger's own counts, with the total as the caller knows it. */
-  public static ListCounts ofLedger(JobSummary job, OptionalLong total) {
+  public static ListCounts ofLedger(JobSnapshot job, OptionalLong total) {
     return new ListCounts(total, job.filled(), job.done(), job.waiting(), 0);
   }
 
@@ -23,7 +23,7 @@ public record ListCounts(OptionalLong total, long filled, long done, long waitin
    * @param expected the number of items that the ledger will get, if that is known before the Job
    *     is sealed
    */
-  public static ListCounts of(JobSummary job, OptionalLong expected, KeptItems earlier) {
+  public static ListCounts of(JobSnapshot job, OptionalLong expected, KeptItems earlier) {
     long listed = earlier.listLength().orElse(-1);
     long total = job.total() >= 0 ? job.total() : expected.orElse(listed);
     // Only the state folder knows what a refresh, or an update before 0.5.0, has kept.

@@ -19,7 +19,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -84,7 +84,7 @@ public final class RepeatedJob {
       boolean accepts,
       boolean updates,
       FrontEnd frontEnd) {
-    JobSummary summary = session.summary();
+    JobSnapshot summary = session.summary();
     if (!work.hasFiles() || (summary.done() == 0 && results.bytes() == 0)) {
       return List.of();
     }

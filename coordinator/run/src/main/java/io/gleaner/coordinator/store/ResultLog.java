@@ -49,7 +49,7 @@ public final class ResultLog implements ResultSink {
   /** Whether Gleaner has named the file, so that anything in it that is not a result is damage. */
   private final boolean own;
 
-  private final LogFile files;
+  private final ResultLogFile files;
   private final ResultEncoder encoder;
   private final Function<byte[], @Nullable ResultLine> heads;
   private final OutputFolder outputs;
@@ -77,7 +77,7 @@ public final class ResultLog implements ResultSink {
     this.job = job;
     this.earlier = earlier;
     this.own = own;
-    this.files = new LogFile(file, job, earlier.uid());
+    this.files = new ResultLogFile(file, job, earlier.uid());
     this.encoder = new ResultEncoder(job, earlier.uid());
     this.heads = ResultLine.parserFor(earlier.uid());
     this.outputs = OutputFolder.beside(file, own);

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.backend;
 
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.ReconciledPool;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerLauncher;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.ExitCode;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A backend whose workers exist only in memory. It is all that a backend has to be. */
 public final class FakeBackend implements WorkerBackend {
   private final SlotPlan plan;
-  private final Map<String, WorkerListener> running = new ConcurrentHashMap<>();
+  private final Map<String, PoolListener> running = new ConcurrentHashMap<>();
   private final AtomicInteger launched = new AtomicInteger();
 
   public FakeBackend(int workers) {
@@ -26,7 +26,7 @@ public final class FakeBackend implements WorkerBackend {
   }
 
   @Override
-  public WorkerPool start(OpenJob job, WorkerListener listener) {
+  public WorkerPool start(OpenJob job, PoolListener listener) {
     WorkerLauncher launcher =
         new WorkerLauncher() {
           @Override

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.files.JobFiles;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.endpoint.Endpoints;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -70,7 +70,7 @@ public abstract class WorkerBackendContract {
     pool =
         backend.start(
             job,
-            new WorkerListener() {
+            new PoolListener() {
               @Override
               public void exited(String workerId, int exitCode) {
                 pending.add(new Report(workerId, new WorkerEnd.Exited(exitCode)));
@@ -191,9 +191,9 @@ public abstract class WorkerBackendContract {
         });
   }
 
-  protected static JobSummary job(boolean suspended) {
+  protected static JobSnapshot job(boolean suspended) {
     JobView view = new JobView(Phase.ACTIVE, "", false, suspended, 1);
-    return new JobSummary(
+    return new JobSnapshot(
         JOB.value(),
         "u1",
         1,

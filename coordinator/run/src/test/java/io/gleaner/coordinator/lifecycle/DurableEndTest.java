@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;
 import java.util.Optional;
@@ -21,7 +21,7 @@ class DurableEndTest {
   void whoWatchesDoesNotTellAnEndThatACrashTakesBack() {
     JobSession session = stage.open("watcher");
     endsAndIsLost(session);
-    JobSummary end =
+    JobSnapshot end =
         new PollingLoop(session, new StopSignal(), (job, total) -> {}, Notices.NONE)
             .pacedBy(stage.stopToken())
             .watch(new WorkersElsewhere(job -> Optional.empty(), () -> {}));

@@ -13,7 +13,7 @@ import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.coordinator.results.output.Results;
@@ -115,7 +115,7 @@ class JobRunTest {
     }
 
     @Override
-    public WorkerPool start(OpenJob job, WorkerListener listener) {
+    public WorkerPool start(OpenJob job, PoolListener listener) {
       happen("start workers");
       return new WorkersElsewhere(seen -> Optional.empty(), () -> {});
     }

@@ -12,7 +12,7 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ClaimOutcome;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
@@ -34,7 +34,7 @@ class LostContactTest {
   private final FakeBackend backend = new FakeBackend(1);
   private final PollingLoop runner =
       new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, Notices.to(notices::add));
-  private Future<JobSummary> run;
+  private Future<JobSnapshot> run;
 
   @BeforeEach
   void startAWorkerThatHoldsAnItem() {

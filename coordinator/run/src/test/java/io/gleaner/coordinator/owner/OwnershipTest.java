@@ -168,7 +168,7 @@ class OwnershipTest {
     Node node = node("a", PAUSED);
     Files.writeString(folder.createFolder("redis.replaced").resolve("data"), "1");
     Generation.latest(folder)
-        .createNext(Claim.create(node.machine(), ""), /* takeover= */ true)
+        .createNext(OwnerRecord.create(node.machine(), ""), /* takeover= */ true)
         .orElseThrow()
         .release();
     assertThat(new RedisData(folder).exists()).isTrue();
@@ -184,7 +184,8 @@ class OwnershipTest {
     StateLock.take(node, folder).close();
     try (StateLock current = StateLock.take(node, folder)) {
       assertThat(
-              seenBeforePause.createNext(Claim.create(node.machine(), ""), /* takeover= */ false))
+              seenBeforePause.createNext(
+                  OwnerRecord.create(node.machine(), ""), /* takeover= */ false))
           .isEmpty();
       assertThat(current.isReplaced()).isFalse();
     }
@@ -215,11 +216,11 @@ class OwnershipTest {
       boolean container,
       String lock,
       boolean proves) {
-    Claim written =
-        Claim.create(new Machine("a", "system", "boot", Machine.INITIAL_NAMESPACE), "lock");
+    OwnerRecord written =
+        OwnerRecord.create(new Machine("a", "system", "boot", Machine.INITIAL_NAMESPACE), "lock");
     Machine here =
         new Machine(name, installation, boot, container ? "pid:[1]" : Machine.INITIAL_NAMESPACE);
-    assertThat(Claim.parse(written.text()).orElseThrow().isLocalTo(here, lock))
+    assertThat(OwnerRecord.parse(written.text()).orElseThrow().isLocalTo(here, lock))
         .as(place)
         .isEqualTo(proves);
   }

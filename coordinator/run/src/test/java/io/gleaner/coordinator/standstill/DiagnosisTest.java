@@ -15,12 +15,12 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.PlaceInLine;
 import io.gleaner.ledger.Samples;
-import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.SubmissionTraffic;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.ledger.WorkerReport;
+import io.gleaner.ledger.WriteConditions;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.retry.RetryPolicy;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class DiagnosisTest {
     fill(MemoryServers.SPEC);
     run(0);
     worker = null;
-    servers.server.report(new ServerState(true, 2_048, 1_024, "", 0, 0, 0));
+    servers.server.report(new WriteConditions(true, 2_048, 1_024, "", 0, 0, 0));
 
     assertThat(causeNow()).contains(Cause.LEDGER_FULL);
     assertThat(watch(30)).singleElement().asString().contains("uses 2.0 KiB", "Raise maxmemory");
@@ -176,7 +176,7 @@ class DiagnosisTest {
   @Test
   void aRedisThatIsNearlyFullIsTheCauseOnlyIfNothingRuns() {
     fill(MemoryServers.SPEC);
-    servers.server.report(new ServerState(true, 1_000, 1_024, "", 0, 0, 0));
+    servers.server.report(new WriteConditions(true, 1_000, 1_024, "", 0, 0, 0));
     run(0);
     assertThat(causeNow()).isEmpty();
 
@@ -188,12 +188,12 @@ class DiagnosisTest {
   void refusedWritesAreTheCauseAlthoughRedisIsBelowItsLimitAndAnItemSeemsToRun() {
     fill(MemoryServers.SPEC);
     run(0);
-    servers.server.report(new ServerState(false, 900, 1_024, "", 0, 0, 7));
+    servers.server.report(new WriteConditions(false, 900, 1_024, "", 0, 0, 7));
     assertThat(watch(30)).as("earlier refusals").isEmpty();
 
     List<String> said = new ArrayList<>();
     for (int refused = 8; refused < 28; refused++) {
-      servers.server.report(new ServerState(false, 900, 1_024, "", 0, 0, refused));
+      servers.server.report(new WriteConditions(false, 900, 1_024, "", 0, 0, refused));
       said.addAll(watch(1));
     }
     assertThat(said).singleElement().asString().contains("Redis is out of memory");
@@ -401,7 +401,7 @@ class DiagnosisTest {
   }
 
   private Optional<Cause> causeNow() {
-    return reader.diagnose(ledger.reading().summary().orElseThrow()).map(Standstill::cause);
+    return reader.diagnose(ledger.reading().summary().orElseThrow()).map(StandstillReport::cause);
   }
 
   /** Lets time pass, with a heartbeat every five seconds, and returns the notices. */

@@ -31,7 +31,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.InputRule;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   private boolean planned;
 
   /** The Job's final state, and all the results that its user gets. */
-  record Ending(JobSummary job, List<ItemResult> results) {}
+  record Ending(JobSnapshot job, List<ItemResult> results) {}
 
   Coordinator(DrawnOptions options, List<String> lines, Observations seen) throws IOException {
     this.options = options;
@@ -123,7 +123,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
       var _ = run.start(this);
       session.complete(run.session());
       try {
-        JobSummary end = run.runToEnd(this).job();
+        JobSnapshot end = run.runToEnd(this).job();
         List<ItemResult> results = new ArrayList<>();
         run.results().recall(results::add);
         return new Ending(end, results);
@@ -171,7 +171,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   }
 
   @Override
-  public void progress(JobSummary job, OptionalLong total) {
+  public void progress(JobSnapshot job, OptionalLong total) {
     seen.report(job);
   }
 

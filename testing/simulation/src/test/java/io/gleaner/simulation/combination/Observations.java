@@ -3,7 +3,7 @@ package io.gleaner.simulation.combination;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -59,7 +59,7 @@ final class Observations {
   boolean redisIsImpaired;
 
   private final Queue<String> log;
-  private volatile Optional<JobSummary> job = Optional.empty();
+  private volatile Optional<JobSnapshot> job = Optional.empty();
   private long steppedAt = System.currentTimeMillis();
   private long disturbedUntil;
   private long millis;
@@ -116,7 +116,7 @@ final class Observations {
     log.add(Instant.now() + " " + line);
   }
 
-  void report(JobSummary latest) {
+  void report(JobSnapshot latest) {
     if (!failingHosts().equals(latest.failingHosts())) {
       note("failing hosts: " + latest.failingHosts());
     }
@@ -133,12 +133,12 @@ final class Observations {
         NAME.matcher(result.item().text()).results().findFirst().orElseThrow().group(1));
   }
 
-  boolean jobIs(Predicate<JobSummary> test) {
+  boolean jobIs(Predicate<JobSnapshot> test) {
     return job.filter(test).isPresent();
   }
 
   List<FailingHost> failingHosts() {
-    return job.map(JobSummary::failingHosts).orElse(List.of());
+    return job.map(JobSnapshot::failingHosts).orElse(List.of());
   }
 
   boolean isHeldBack(Host host) {
@@ -172,7 +172,7 @@ final class Observations {
         .anyMatch(item -> item.startsWith(name));
   }
 
-  private Stream<JobSummary.RegisteredWorker> workers() {
+  private Stream<JobSnapshot.RegisteredWorker> workers() {
     return job.stream().flatMap(it -> it.workers().stream());
   }
 

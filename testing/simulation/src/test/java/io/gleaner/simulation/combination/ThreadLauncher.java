@@ -3,9 +3,9 @@ package io.gleaner.simulation.combination;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.coordinator.launch.WorkerLauncher;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
@@ -52,7 +52,7 @@ final class ThreadLauncher implements WorkerLauncher {
   private final DrawnOptions options;
   private final JobDescription description;
   private final OpenJob job;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final Observations seen;
   private final Map<String, CompletableFuture<Worker>> workers = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -62,7 +62,7 @@ final class ThreadLauncher implements WorkerLauncher {
       DrawnOptions options,
       JobDescription description,
       OpenJob job,
-      WorkerListener listener,
+      PoolListener listener,
       Observations seen) {
     this.options = options;
     this.description = description;

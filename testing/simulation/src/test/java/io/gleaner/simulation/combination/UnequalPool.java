@@ -5,7 +5,7 @@ import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Instant;
 import java.util.Map;
 
@@ -22,12 +22,12 @@ final class UnequalPool implements WorkerPool {
   }
 
   @Override
-  public boolean expectsHosts(JobSummary job) {
+  public boolean expectsHosts(JobSnapshot job) {
     return job.workers().size() < launcher.alive().size();
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     pool.tick(job, ready, now);
   }
 

@@ -34,7 +34,7 @@ import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryLedger;
@@ -244,7 +244,7 @@ class FillTest {
       server.advance(Duration.ofMinutes(1).toMillis());
     }
 
-    JobSummary summary() {
+    JobSnapshot summary() {
       try (MemoryLedger ledger = server.connect()) {
         return ledger.summary().orElseThrow();
       }
@@ -260,7 +260,7 @@ class FillTest {
     }
 
     LedgerReply send(LedgerRequest request) {
-      JobSummary job = summary();
+      JobSnapshot job = summary();
       try (MemoryLedger ledger = server.connect()) {
         ledger.send(new LedgerRequest.Open(job.uid(), job.spec())).toCompletableFuture().join();
         return ledger.send(request).toCompletableFuture().join();

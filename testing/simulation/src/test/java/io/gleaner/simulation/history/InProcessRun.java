@@ -44,7 +44,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.options.SettingOptions;
 import io.gleaner.queue.amqp.QueueType;
@@ -121,7 +121,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
       run.adopt(this, job, env(), WorkSources.of(job, env()), invocation.has("--new-command"));
       var _ = run.start(this);
       try {
-        JobSummary end = run.runToEnd(this).job();
+        JobSnapshot end = run.runToEnd(this).job();
         servers.points().pass("the end");
         if (!end.ended()) {
           throw new StoppedException();

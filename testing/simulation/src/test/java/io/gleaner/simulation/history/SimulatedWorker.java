@@ -13,7 +13,7 @@ import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryLedger;
@@ -67,7 +67,7 @@ final class SimulatedWorker implements WorkerPool {
 
   /** Works for a while even if the queue is empty, because the run's next tick is far away. */
   @Override
-  public void tick(JobSummary seen, boolean ready, Instant now) {
+  public void tick(JobSnapshot seen, boolean ready, Instant now) {
     if (now.isAfter(deadline)) {
       throw new IllegalStateException("The Job does not end: " + seen);
     }
@@ -172,7 +172,7 @@ final class SimulatedWorker implements WorkerPool {
     return ledger.send(request).toCompletableFuture().join();
   }
 
-  private JobSummary summary() {
+  private JobSnapshot summary() {
     return ledger.summary().orElseThrow();
   }
 }

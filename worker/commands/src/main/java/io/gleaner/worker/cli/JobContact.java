@@ -3,7 +3,7 @@ package io.gleaner.worker.cli;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.CollectingRun;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerReport;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -49,7 +49,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
         new ServerWait(timeout, notices)
             .connect(() -> {
               try (RedisLedger connected = connect()) {
-                Predicate<Optional<JobSummary>> updated =
+                Predicate<Optional<JobSnapshot>> updated =
                     state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
                 if (!updated.test(connected.summary())) {
                   notices.say(
@@ -61,7 +61,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
             });
   }
 
-  private static boolean isCurrent(JobSummary state, RedisLedger connected, long startNanos) {
+  private static boolean isCurrent(JobSnapshot state, RedisLedger connected, long startNanos) {
     long ageMillis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
     if (state.openedAt() >= state.now() - ageMillis) {
       return true;
@@ -86,9 +86,9 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
    * Waits for a condition, or until the Job has had no leader for the timeout. A coordinator that
    * leads may read its items for any length of time, as from a queue with {@code --until}.
    */
-  private void await(RedisLedger connected, Predicate<Optional<JobSummary>> condition) {
+  private void await(RedisLedger connected, Predicate<Optional<JobSnapshot>> condition) {
     long lastLed = System.nanoTime();
-    for (Optional<JobSummary> state = connected.summary();
+    for (Optional<JobSnapshot> state = connected.summary();
         !condition.test(state);
         state = connected.summary()) {
       if (state.filter(summary -> !summary.leader().isEmpty()).isPresent()) {

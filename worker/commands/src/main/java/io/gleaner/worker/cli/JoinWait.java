@@ -5,7 +5,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.ColumnRecord;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerParameters;
@@ -80,7 +80,7 @@ final class JoinWait {
   }
 
   /** Returns empty while a round is open, and false if there is none. */
-  private Optional<Boolean> isRoundCancelled(RedisLedger ledger, JobSummary job) {
+  private Optional<Boolean> isRoundCancelled(RedisLedger ledger, JobSnapshot job) {
     LaterRound round =
         LaterRound.read(ledger.streams(), job).toCompletableFuture().join().orElse(null);
     if (round == null || round.cancelled()) {
@@ -102,7 +102,7 @@ final class JoinWait {
   private <T> Optional<T> await(
       RedisLedger ledger,
       Optional<OrphanDetector> detector,
-      Function<Optional<JobSummary>, Optional<T>> question)
+      Function<Optional<JobSnapshot>, Optional<T>> question)
       throws InterruptedException {
     BlockingQueue<String> runGone = new LinkedBlockingQueue<>();
     Optional<Thread> watcher = Optional.empty();
@@ -147,9 +147,9 @@ final class JoinWait {
   }
 
   private <T> Optional<T> poll(
-      RedisLedger ledger, Function<Optional<JobSummary>, Optional<T>> question) {
+      RedisLedger ledger, Function<Optional<JobSnapshot>, Optional<T>> question) {
     try {
-      Optional<JobSummary> job = ledger.summary();
+      Optional<JobSnapshot> job = ledger.summary();
       if (cutOff) {
         cutOff = false;
         log.connected();
@@ -170,7 +170,7 @@ final class JoinWait {
     }
   }
 
-  private Optional<ColumnRecord> columnsOf(RedisLedger ledger, JobSummary job, ColumnUse use) {
+  private Optional<ColumnRecord> columnsOf(RedisLedger ledger, JobSnapshot job, ColumnUse use) {
     parameters = LedgerParameters.of(job.spec());
     Optional<ColumnRecord> stored =
         ColumnRecord.read(ledger.streams()).toCompletableFuture().join();

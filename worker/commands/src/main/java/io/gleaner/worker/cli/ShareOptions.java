@@ -5,7 +5,7 @@ import static io.gleaner.failure.GleanerException.refuseIf;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.reconnect.ServerWait;
@@ -80,7 +80,7 @@ final class ShareOptions {
    * Returns true if the shares together cover all items, and false while the total number of items
    * is unknown. Throws a configuration error if they do not cover them.
    */
-  private boolean sharesCoverAllItems(JobSummary job) {
+  private boolean sharesCoverAllItems(JobSnapshot job) {
     if (job.total() < 0) {
       return false;
     }

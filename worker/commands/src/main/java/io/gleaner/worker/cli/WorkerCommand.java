@@ -13,7 +13,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.metrics.MetricsServer;
@@ -540,7 +540,7 @@ final class WorkerCommand implements Callable<Integer> {
     try {
       ledger
           .summary()
-          .filter(JobSummary::ended)
+          .filter(JobSnapshot::ended)
           .ifPresent(end -> log.summarize(end, withAdvice, stay));
     } catch (GleanerException e) {
       // A run's embedded servers may have ended with its Job, and that run has its own summary.

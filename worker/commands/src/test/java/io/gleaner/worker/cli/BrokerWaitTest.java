@@ -3,7 +3,7 @@ package io.gleaner.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WaitingWorker;
@@ -54,7 +54,7 @@ class BrokerWaitTest {
   }
 
   private static Optional<WaitingWorker> note(RedisLedger ledger) {
-    JobSummary job = ledger.summary().orElseThrow();
+    JobSnapshot job = ledger.summary().orElseThrow();
     return WaitingWorker.read(ledger.streams(), job.now()).toCompletableFuture().join();
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.jvm.TestJvm;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.process.LeftoverProcesses;
 import io.gleaner.servers.InstalledRabbit;
@@ -139,7 +139,7 @@ class HandlerEndsFirstFaultIT {
   }
 
   private void assertOneCommit() {
-    JobSummary job = Objects.requireNonNull(opened).summary().orElseThrow();
+    JobSnapshot job = Objects.requireNonNull(opened).summary().orElseThrow();
     assertThat(job.done()).isEqualTo(1);
     assertThat(job.failed()).isZero();
     assertThat(Objects.requireNonNull(opened).results())

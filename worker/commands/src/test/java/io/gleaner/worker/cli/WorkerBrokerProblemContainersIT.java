@@ -2,7 +2,7 @@ package io.gleaner.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.queue.amqp.ForeignMessages;
 import io.gleaner.servers.RabbitContainer;
@@ -166,7 +166,7 @@ class WorkerBrokerProblemContainersIT {
   }
 
   private long done() {
-    return job().summary().map(JobSummary::done).orElse(0L);
+    return job().summary().map(JobSnapshot::done).orElse(0L);
   }
 
   private String said() {

@@ -1,6 +1,6 @@
 package io.gleaner.worker.hosted;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Submission;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class Demand {
   private long restsUntil = Long.MIN_VALUE;
 
   /** Returns whether workers may start items of a submitted Job. */
-  static boolean isOpen(JobSummary job) {
+  static boolean isOpen(JobSnapshot job) {
     return job.total() >= 0 && !job.ended() && !job.view().suspended() && !job.view().draining();
   }
 
@@ -49,7 +49,7 @@ final class Demand {
    *
    * @param worker the id under which this worker is registered with the Job, or empty
    */
-  void update(JobSummary job, String worker) {
+  void update(JobSnapshot job, String worker) {
     long elsewhere =
         job.responsiveWorkers().stream()
             .filter(it -> !it.info().id().equals(worker))

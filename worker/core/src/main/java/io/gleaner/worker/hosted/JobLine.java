@@ -3,7 +3,7 @@ package io.gleaner.worker.hosted;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.jvm.RestartedTask;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.SlotUse;
 import java.util.HashMap;
@@ -156,7 +156,7 @@ public final class JobLine {
    *
    * @param isReachable false if the Job's queue cannot be reached, so that it asks for no slot
    */
-  public synchronized void offer(JobSummary job, boolean isReachable) {
+  public synchronized void offer(JobSnapshot job, boolean isReachable) {
     if (!Demand.isOpen(job)) {
       withdraw(job.uid());
       return;

@@ -3,7 +3,7 @@ package io.gleaner.worker.runtime;
 import io.gleaner.config.CheckpointFolder;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.worker.checkpoint.CheckpointStore;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public final class CheckpointSweeper implements AutoCloseable {
     if (needless.isEmpty() && closing.getCount() > 0) {
       return;
     }
-    Optional<JobSummary> job = connected.summary().filter(it -> it.uid().equals(uid));
+    Optional<JobSnapshot> job = connected.summary().filter(it -> it.uid().equals(uid));
     if (job.isEmpty()) {
       return;
     }

@@ -1,7 +1,7 @@
 package io.gleaner.worker.runtime;
 
+import io.gleaner.worker.state.MachineState;
 import io.gleaner.worker.state.WorkerEvent;
-import io.gleaner.worker.state.WorkerState;
 
 /**
  * Keeps a worker's isolated items waiting until the workers of other Jobs in the same process run
@@ -33,7 +33,7 @@ public final class IsolationGate {
   }
 
   /** Called on the worker's thread after each step. */
-  void follow(WorkerState state) {
+  void follow(MachineState state) {
     boolean isNeeded = state.needsIdleNeighbours();
     if (isNeeded && request == 0) {
       request = ++requests;

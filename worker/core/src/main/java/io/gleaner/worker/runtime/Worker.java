@@ -20,12 +20,12 @@ import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.state.AllocationLimits;
+import io.gleaner.worker.state.MachineState;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerMachine;
 import io.gleaner.worker.state.WorkerSettings;
 import io.gleaner.worker.state.WorkerSize;
-import io.gleaner.worker.state.WorkerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,14 +63,14 @@ public final class Worker {
   private final LedgerSender sender;
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
-  private final FailedItems failedItems;
+  private final FinalFailures failedItems;
   private final Handler handler;
   private final AttemptLogs logs;
   private final Consumer<Duration> guard;
   private final long warningDelayMillis;
 
   /** Written only by the worker's thread; other threads may read it. */
-  private volatile WorkerState state = WorkerState.START;
+  private volatile MachineState state = MachineState.START;
 
   private ResultMemory memory = new ResultMemory();
   private final List<JobListener> listeners = new ArrayList<>();
@@ -112,7 +112,7 @@ public final class Worker {
     this.ledger = ledger;
     this.queue = queue;
     this.sender = new LedgerSender(ledger, mailbox);
-    this.failedItems = new FailedItems(job, settings.names(), this::announceFailure);
+    this.failedItems = new FinalFailures(job, settings.names(), this::announceFailure);
     this.slots =
         new Slots(
             job,

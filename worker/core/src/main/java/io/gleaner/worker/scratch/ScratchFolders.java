@@ -44,11 +44,11 @@ public record ScratchFolders(
         : inContainer(
             working,
             Path.of(System.getenv().getOrDefault("HOME", "/")),
-            Mount.parseAll(KernelFiles.read(Path.of("/proc/self/mountinfo"))));
+            MountLine.parseAll(KernelFiles.read(Path.of("/proc/self/mountinfo"))));
   }
 
   /** Returns the working folder and the home, unless they are on volumes that last. */
-  static ScratchFolders inContainer(Path working, Path home, List<Mount> mounts) {
+  static ScratchFolders inContainer(Path working, Path home, List<MountLine> mounts) {
     List<Path> folders =
         Stream.of(working, home)
             .distinct()
@@ -57,12 +57,12 @@ public record ScratchFolders(
                 mounts.stream()
                     .filter(mount -> folder.startsWith(mount.point()))
                     .max(Comparator.comparingInt(mount -> mount.point().getNameCount()))
-                    .filter(Mount::isWritable)
+                    .filter(MountLine::isWritable)
                     .filter(mount -> mount.point().getNameCount() == 0 || mount.isDisposable())
                     .isPresent())
             .toList();
     // The folders are among the skipped ones, so that one inside the other is not read twice.
-    Stream<Path> skipped = Stream.concat(mounts.stream().map(Mount::point), folders.stream());
+    Stream<Path> skipped = Stream.concat(mounts.stream().map(MountLine::point), folders.stream());
     return new ScratchFolders(working, folders, skipped.collect(Collectors.toSet()), null);
   }
 

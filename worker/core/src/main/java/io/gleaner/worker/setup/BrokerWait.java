@@ -1,7 +1,7 @@
 package io.gleaner.worker.setup;
 
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -72,8 +72,8 @@ final class BrokerWait {
     try {
       RedisLedger connected = ledger == null ? who.connect("waiting") : ledger;
       ledger = connected;
-      Optional<JobSummary> found = connected.summary();
-      if (found.filter(JobSummary::hasList).isPresent()) {
+      Optional<JobSnapshot> found = connected.summary();
+      if (found.filter(JobSnapshot::hasList).isPresent()) {
         return false;
       }
       found

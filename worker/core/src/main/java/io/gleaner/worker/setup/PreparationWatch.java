@@ -3,7 +3,7 @@ package io.gleaner.worker.setup;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.worker.handler.Handler;
@@ -136,7 +136,7 @@ public final class PreparationWatch {
   }
 
   private static Optional<ExitCode> durableEnd(RedisLedger ledger, String uid) {
-    JobSummary end = ledger.summary().filter(JobSummary::ended).orElse(null);
+    JobSnapshot end = ledger.summary().filter(JobSnapshot::ended).orElse(null);
     if (end == null) {
       return Optional.empty();
     }

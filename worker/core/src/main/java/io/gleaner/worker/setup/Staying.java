@@ -3,7 +3,7 @@ package io.gleaner.worker.setup;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.JobGoneException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.reconnect.ServerWait;
@@ -79,7 +79,7 @@ public record Staying(WorkerIdentity who, Notices notices) {
     return endlessWait(notices).connect(() -> who.connect("staying"));
   }
 
-  private JobSummary awaitWork() throws InterruptedException {
+  private JobSnapshot awaitWork() throws InterruptedException {
     Semaphore changes = new Semaphore(0);
     try (RedisLedger ledger = connect()) {
       ledger.subscribe(
@@ -90,7 +90,7 @@ public record Staying(WorkerIdentity who, Notices notices) {
             }
           });
       for (boolean first = true; ; first = false) {
-        Optional<JobSummary> job = endlessWait(notices).connect(ledger::summary);
+        Optional<JobSnapshot> job = endlessWait(notices).connect(ledger::summary);
         if (job.filter(Staying::isOpen).isPresent()) {
           return job.get();
         }
@@ -103,7 +103,7 @@ public record Staying(WorkerIdentity who, Notices notices) {
     }
   }
 
-  private static boolean isOpen(JobSummary job) {
+  private static boolean isOpen(JobSnapshot job) {
     return !job.ended() && !job.view().suspended() && !job.view().draining();
   }
 }

@@ -2,7 +2,7 @@ package io.gleaner.worker.setup;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.queue.ItemConsumer;
@@ -39,7 +39,7 @@ final class SubmittedQueue implements ItemConsumer {
    * Prepares to consume the items of the Job with which the worker has registered.
    *
    * @param beforeItems is called before the first item is delivered
-   * @param consumers creates the consumer for a {@link JobSummary#queueSuffix}
+   * @param consumers creates the consumer for a {@link JobSnapshot#queueSuffix}
    */
   SubmittedQueue(
       RedisLedger ledger,
@@ -61,10 +61,10 @@ final class SubmittedQueue implements ItemConsumer {
         });
   }
 
-  private Optional<JobSummary> durableJob() {
+  private Optional<JobSnapshot> durableJob() {
     try {
       // The worker has had a reply already, so the barrier is void if the connection is a new one.
-      Optional<JobSummary> job =
+      Optional<JobSnapshot> job =
           ledger
               .summary()
               .filter(it -> it.uid().equals(ledger.uid()) && it.total() >= 0 && !it.ended())
@@ -86,7 +86,7 @@ final class SubmittedQueue implements ItemConsumer {
     }
   }
 
-  private synchronized boolean connect(JobSummary job, Consumer<QueueEvent> listener) {
+  private synchronized boolean connect(JobSnapshot job, Consumer<QueueEvent> listener) {
     if (!closed) {
       ItemConsumer created =
           job.queueSuffix()

@@ -2,7 +2,7 @@ package io.gleaner.worker.setup;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
@@ -63,7 +63,7 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
    * @param withAdvice whether the user can run the commands that are suggested
    * @param stays whether this worker goes on to wait for a retry
    */
-  public void summarize(JobSummary end, boolean withAdvice, boolean stays) {
+  public void summarize(JobSnapshot end, boolean withAdvice, boolean stays) {
     if (end.failed() > 0) {
       String count = end.failed() == 1 ? "1 item has" : end.failed() + " items have";
       String advice =

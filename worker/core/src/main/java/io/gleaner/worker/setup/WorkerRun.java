@@ -17,7 +17,7 @@ import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogSink;
 import io.gleaner.itemlog.LogWriter;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -272,7 +272,7 @@ public record WorkerRun(
    * Returns whether a Job shows that its handler can work. A Python function may have been edited
    * since an earlier run, so only the workers that are alive count for it.
    */
-  private boolean provesHandler(JobSummary summary) {
+  private boolean provesHandler(JobSnapshot summary) {
     return handling.isPython()
         ? summary.workers().stream().anyMatch(it -> summary.isLive(it) && it.info().done() > 0)
         : summary.done() > 0;

@@ -46,15 +46,15 @@ final class AllocationRules {
       holdFailures(draft);
     }
     long idleSince =
-        isIdle(draft) ? Math.min(allocation.idleSince(), draft.now) : WorkerState.NEVER;
+        isIdle(draft) ? Math.min(allocation.idleSince(), draft.now) : MachineState.NEVER;
     draft.lifetime.updateAllocation(allocation.idleSince(idleSince));
     long idleMillis = allocation.limits().idleMillis();
-    if (allocation.stopAt() != WorkerState.NEVER
+    if (allocation.stopAt() != MachineState.NEVER
         && draft.due(
             Math.min(allocation.endsAt(), allocation.stopAt() - allocation.expectedMillis()))) {
       leave(draft, Departure.TIME_LIMIT, allocation.stopAt());
     } else if (idleMillis != AllocationLimits.NONE
-        && idleSince != WorkerState.NEVER
+        && idleSince != MachineState.NEVER
         && draft.due(idleSince + idleMillis)) {
       leave(draft, Departure.IDLE, draft.now);
     }
@@ -101,7 +101,7 @@ final class AllocationRules {
     AllocationState allocation = draft.lifetime.allocation();
     if (allocation != null
         && allocation.limits().preemptible()
-        && allocation.stopAt() != WorkerState.NEVER) {
+        && allocation.stopAt() != MachineState.NEVER) {
       moveStop(draft, allocation, allocation.stopAt() + millis);
     }
   }
@@ -187,7 +187,7 @@ final class AllocationRules {
   static long millisLeft(WorkerDraft draft) {
     AllocationState allocation = draft.lifetime.allocation();
     return allocation == null
-            || allocation.stopAt() == WorkerState.NEVER
+            || allocation.stopAt() == MachineState.NEVER
             || draft.assignments.backlogDue() == 0
             || draft.now - allocation.startedAt() <= startupMillis(allocation) / 2
         ? Backlog.Room.ANY_TIME

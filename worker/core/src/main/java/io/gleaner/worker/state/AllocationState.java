@@ -7,8 +7,8 @@ import org.pcollections.TreePVector;
  * What a worker with {@link AllocationLimits} remembers.
  *
  * @param stopAt when running items must be stopped to keep the time limit, or {@link
- *     WorkerState#NEVER}
- * @param idleSince since when the worker has had nothing to run, or {@link WorkerState#NEVER}
+ *     MachineState#NEVER}
+ * @param idleSince since when the worker has had nothing to run, or {@link MachineState#NEVER}
  * @param durations how long the latest items took, in milliseconds
  * @param expectedMillis the time within which nine of ten of those items have finished
  * @param warned whether the running items have been warned that they will be stopped
@@ -44,7 +44,7 @@ record AllocationState(
     long limit = limits.timeLimitMillis();
     long stopAt =
         limit == AllocationLimits.NONE
-            ? WorkerState.NEVER
+            ? MachineState.NEVER
             : now + limit - reserveMillis(limit, graceMillis);
     return new AllocationState(
         limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE, false, false);
@@ -110,7 +110,7 @@ record AllocationState(
    * warned.
    */
   long endsAt() {
-    return stopAt == WorkerState.NEVER || limits.warnMillis() == AllocationLimits.NONE
+    return stopAt == MachineState.NEVER || limits.warnMillis() == AllocationLimits.NONE
         ? stopAt
         : stopAt - Math.min(limits.warnMillis(), (stopAt - startedAt) / 2);
   }

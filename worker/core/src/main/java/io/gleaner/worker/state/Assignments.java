@@ -16,7 +16,7 @@ final class Assignments {
   private boolean offersAnnounced;
 
   /** The time of the next search for a straggler. Only an idle worker has one. */
-  private long seekDue = WorkerState.NEVER;
+  private long seekDue = MachineState.NEVER;
 
   /** Null unless the worker takes its items from the backlog. */
   private @Nullable WorkerSize size;

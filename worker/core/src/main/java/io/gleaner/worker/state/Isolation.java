@@ -20,7 +20,7 @@ final class Isolation {
   private Isolation() {}
 
   /** Returns true if the neighbours are to run nothing. A Job that starts nothing can wait. */
-  static boolean needsIdleNeighbours(WorkerState state) {
+  static boolean needsIdleNeighbours(MachineState state) {
     JobView view = state.session.view();
     boolean startsNothing = view != null && (view.paused() || view.draining());
     return state.items.hasExclusive()

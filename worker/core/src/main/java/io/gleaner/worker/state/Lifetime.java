@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** When and why a worker stops. {@link Shutdown} carries that out. */
 final class Lifetime {
   /** The time at which running handlers are stopped. */
-  private long stopAt = WorkerState.NEVER;
+  private long stopAt = MachineState.NEVER;
 
   /**
    * The problem that the user must fix and that makes the worker stop, or null if there is none.
@@ -69,7 +69,7 @@ final class Lifetime {
   }
 
   boolean stopping() {
-    return stopAt != WorkerState.NEVER;
+    return stopAt != MachineState.NEVER;
   }
 
   /** Makes the worker take no more items, and stop its handlers at this time at the latest. */
@@ -79,7 +79,7 @@ final class Lifetime {
 
   /** Withdraws a stop whose only reason was a time limit that has moved. */
   void cancelStop() {
-    stopAt = WorkerState.NEVER;
+    stopAt = MachineState.NEVER;
   }
 
   /**

@@ -32,8 +32,8 @@ final class Stragglers {
       return;
     }
     if (!idle(draft)) {
-      draft.assignments.scheduleSeek(WorkerState.NEVER);
-    } else if (draft.assignments.seekDue() == WorkerState.NEVER) {
+      draft.assignments.scheduleSeek(MachineState.NEVER);
+    } else if (draft.assignments.seekDue() == MachineState.NEVER) {
       draft.assignments.scheduleSeek(draft.now + minWaitMillis(draft));
     }
     if (draft.canSend(LedgerRequest.SeekStraggler.class)

@@ -28,15 +28,15 @@ final class WorkerDraft {
   final WorkerSettings settings;
   final long now;
   final List<WorkerEffect> effects = new ArrayList<>();
-  long wakeAt = WorkerState.NEVER;
+  long wakeAt = MachineState.NEVER;
 
-  final WorkerState state;
+  final MachineState state;
 
   // The parts of that state.
   final InFlightItems items;
   final LedgerSession session;
-  final Lanes lanes;
-  final Barriers barriers;
+  final LaneSet lanes;
+  final BarrierState barriers;
   final Heartbeats heartbeats;
   final Admission admission;
   final Workload workload;
@@ -52,7 +52,7 @@ final class WorkerDraft {
 
   final List<Grant> unstarted = new ArrayList<>();
 
-  WorkerDraft(WorkerState before, WorkerSettings settings, long now) {
+  WorkerDraft(MachineState before, WorkerSettings settings, long now) {
     this.settings = settings;
     this.now = now;
     this.state = before.copy();

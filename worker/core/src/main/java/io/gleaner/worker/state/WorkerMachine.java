@@ -21,7 +21,7 @@ public record WorkerMachine(WorkerSettings settings) {
    * Applies the events in order, and returns the new state and the effects to perform. The given
    * state is not modified.
    */
-  public Next next(WorkerState state, List<WorkerEvent> events, long now) {
+  public Next next(MachineState state, List<WorkerEvent> events, long now) {
     WorkerDraft draft = new WorkerDraft(state, settings, now);
     if (!draft.lifetime.exited()) {
       Leases.enforce(draft);
@@ -31,17 +31,17 @@ public record WorkerMachine(WorkerSettings settings) {
           handle(draft, event);
         }
       }
-      draft.wakeAt = WorkerState.NEVER;
+      draft.wakeAt = MachineState.NEVER;
       if (!draft.lifetime.exited()) {
         settle(draft);
       }
     }
-    long wakeAt = draft.lifetime.exited() ? WorkerState.NEVER : draft.wakeAt;
+    long wakeAt = draft.lifetime.exited() ? MachineState.NEVER : draft.wakeAt;
     return new Next(draft.state, draft.effects, wakeAt);
   }
 
   /** Returns the status that a worker in the given state reports to the ledger. */
-  public WorkerInfo describe(WorkerState state) {
+  public WorkerInfo describe(MachineState state) {
     return new WorkerDraft(state, settings, 0).info();
   }
 
@@ -297,5 +297,5 @@ public record WorkerMachine(WorkerSettings settings) {
    * The result of one step: the new state, the effects to perform in order, and the latest time for
    * the next step.
    */
-  public record Next(WorkerState state, List<WorkerEffect> effects, long wakeAt) {}
+  public record Next(MachineState state, List<WorkerEffect> effects, long wakeAt) {}
 }

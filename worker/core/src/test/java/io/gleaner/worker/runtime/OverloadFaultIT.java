@@ -9,7 +9,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Specs;
@@ -233,7 +233,7 @@ class OverloadFaultIT {
     return ledger.send(request).toCompletableFuture().join();
   }
 
-  private JobSummary summary() {
+  private JobSnapshot summary() {
     return ledger.summary().orElseThrow();
   }
 }

@@ -6,7 +6,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -104,7 +104,7 @@ public final class RealJob implements AutoCloseable {
   }
 
   /** Returns the ledger's summary of the Job. */
-  public Optional<JobSummary> summary() {
+  public Optional<JobSnapshot> summary() {
     return coordinator.summary();
   }
 

@@ -5,7 +5,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryByteStreams;
-import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.WriteConditions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class RefusingLedger implements Ledger {
   }
 
   @Override
-  public CompletionStage<ServerState> serverState() {
+  public CompletionStage<WriteConditions> serverState() {
     return CompletableFuture.failedFuture(error);
   }
 

@@ -7,11 +7,11 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.worker.state.LeaseTerms;
+import io.gleaner.worker.state.MachineState;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerMachine;
 import io.gleaner.worker.state.WorkerSettings;
-import io.gleaner.worker.state.WorkerState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +28,7 @@ final class SimulatedWorker {
   private final Slots slots;
   private final Ledger ledger;
   private final SimulatedQueue.Session lanes;
-  private WorkerState state = WorkerState.START;
+  private MachineState state = MachineState.START;
   private long stepAt = Long.MAX_VALUE;
   private long cutUntil;
   private boolean exited;
@@ -154,7 +154,7 @@ final class SimulatedWorker {
     WorkerMachine.Next next = machine.next(state, events, agenda.nowMillis());
     state = next.state();
     next.effects().forEach(this::carryOut);
-    if (next.wakeAt() != WorkerState.NEVER) {
+    if (next.wakeAt() != MachineState.NEVER) {
       stepIn(Math.max(0, MILLI * next.wakeAt() - agenda.now()));
     }
   }

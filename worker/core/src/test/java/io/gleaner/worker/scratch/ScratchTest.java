@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ScratchTest {
-  private static final List<Mount> POD =
-      Mount.parseAll(
+  private static final List<MountLine> POD =
+      MountLine.parseAll(
           """
           1 0 0:1 / / rw,relatime - overlay overlay rw
           2 1 8:1 /var/lib/kubelet/pods/1/volumes/kubernetes.io~empty-dir/tmp /tmp rw - ext4 /dev/a rw

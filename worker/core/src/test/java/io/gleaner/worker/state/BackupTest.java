@@ -30,7 +30,7 @@ class BackupTest {
   private static final long TOOK_MILLIS = 2_000;
 
   private final WorkerMachine machine = new WorkerMachine(MachineCase.settings(1));
-  private WorkerState state = WorkerState.START;
+  private MachineState state = MachineState.START;
   private final List<WorkerEffect> effects = new ArrayList<>();
   private long now;
   private long wakeAt;

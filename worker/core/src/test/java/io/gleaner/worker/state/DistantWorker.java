@@ -44,7 +44,7 @@ final class DistantWorker extends MachineCase {
   private long longestWait;
 
   DistantWorker(int slots, long roundTrip, LongUnaryOperator itemMillis) {
-    super(settings(slots), WorkerState.START);
+    super(settings(slots), MachineState.START);
     this.slots = slots;
     this.roundTrip = roundTrip;
     this.itemMillis = itemMillis;

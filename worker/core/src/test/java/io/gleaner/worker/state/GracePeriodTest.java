@@ -36,7 +36,7 @@ class GracePeriodTest extends MachineCase {
             250,
             LeaseTerms.FIXED,
             /* keepsItems= */ false),
-        WorkerState.START);
+        MachineState.START);
   }
 
   @BeforeEach

@@ -19,7 +19,7 @@ class IsolationTest extends MachineCase {
   private static final long LONG = 10_000_000;
 
   IsolationTest() {
-    super(settings(4), WorkerState.START);
+    super(settings(4), MachineState.START);
   }
 
   @BeforeEach

@@ -124,7 +124,7 @@ class LeaseExtensionTest {
               0,
               terms,
               /* keepsItems= */ false),
-          WorkerState.START);
+          MachineState.START);
       register(Specs.of("{}", lease * 1000, RetryPolicy.DEFAULT, -1, -1, -1, -1, speculate));
       step(delivered(0, 1));
       answer(exchange(), granted(7));
@@ -159,7 +159,7 @@ class LeaseExtensionTest {
     long secondsUntilStopped() {
       long began = now;
       while (!isStopped()) {
-        assertThat(wakeAt()).isLessThan(WorkerState.NEVER);
+        assertThat(wakeAt()).isLessThan(MachineState.NEVER);
         now = wakeAt();
         step(new WorkerEvent.Tick());
       }

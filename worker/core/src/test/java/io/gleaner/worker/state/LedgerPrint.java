@@ -3,7 +3,7 @@ package io.gleaner.worker.state;
 import io.gleaner.ledger.Backup;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.ItemHistory;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.Lease;
 import io.gleaner.ledger.LedgerState;
 import java.util.Map;

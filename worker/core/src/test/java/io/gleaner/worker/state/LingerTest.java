@@ -27,12 +27,12 @@ class LingerTest {
   }
 
   private static long linger(long... granted) {
-    WorkerState state = WorkerState.START.copy();
+    MachineState state = MachineState.START.copy();
     state.session.registered("uid", Specs.chunksOf(Specs.of("{}"), CHUNK), 1);
     state.workload.updatePrefetch(Prefetch.UNKNOWN.ended(1, 1_000, 64, 0));
     for (long index : granted) {
       InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
-      state.items.put(item.granted(new Grant(index, 1), 1, 0, WorkerState.NEVER));
+      state.items.put(item.granted(new Grant(index, 1), 1, 0, MachineState.NEVER));
     }
     return state.lingerMillis(MachineCase.settings(1));
   }

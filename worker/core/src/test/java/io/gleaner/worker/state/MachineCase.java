@@ -40,15 +40,15 @@ abstract class MachineCase {
   long now = 1;
 
   private final WorkerMachine machine;
-  private WorkerState state;
+  private MachineState state;
   private List<WorkerEffect> effects = List.of();
   private long wakeAt;
 
   MachineCase() {
-    this(settings(1), WorkerState.START);
+    this(settings(1), MachineState.START);
   }
 
-  MachineCase(WorkerSettings settings, WorkerState start) {
+  MachineCase(WorkerSettings settings, MachineState start) {
     machine = new WorkerMachine(settings);
     state = start;
   }

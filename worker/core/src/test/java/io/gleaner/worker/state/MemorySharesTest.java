@@ -17,7 +17,7 @@ class MemorySharesTest extends MachineCase {
   private static final long LONG = 10_000_000;
 
   MemorySharesTest() {
-    super(settings(3, 3), WorkerState.START);
+    super(settings(3, 3), MachineState.START);
   }
 
   @Test

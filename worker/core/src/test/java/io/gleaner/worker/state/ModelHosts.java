@@ -82,7 +82,7 @@ final class ModelHosts {
       print.add(place.hasNoOtherHost());
       print.add(place.failedOn().toString().hashCode());
       print.add(state.offers.containsKey(index));
-      print.time(place.waitUntil() == 0 ? WorkerState.NEVER : place.waitUntil());
+      print.time(place.waitUntil() == 0 ? MachineState.NEVER : place.waitUntil());
     });
   }
 }

@@ -104,10 +104,10 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
       print.add(entry.rank());
       print.add(entry.doublings());
       print.add(state.addedBy.getOrDefault(index, "").hashCode());
-      print.time(state.taken.getOrDefault(index, WorkerState.NEVER));
+      print.time(state.taken.getOrDefault(index, MachineState.NEVER));
       BacklogEntry.Awaited awaited = state.awaited.get(index);
       print.add(awaited == null ? 0 : awaited.worker().hashCode());
-      print.time(awaited == null ? WorkerState.NEVER : awaited.until());
+      print.time(awaited == null ? MachineState.NEVER : awaited.until());
     });
   }
 }

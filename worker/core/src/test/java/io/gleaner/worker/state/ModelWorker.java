@@ -23,7 +23,7 @@ import org.pcollections.TreePVector;
  */
 record ModelWorker(
     String id,
-    WorkerState state,
+    MachineState state,
     long wakeAt,
     Life life,
     PVector<Op> wire,
@@ -61,7 +61,7 @@ record ModelWorker(
   }
 
   static ModelWorker named(String id, Setup setup) {
-    WorkerState start = PrefetchingWorkers.of(setup.ahead(), setup.slowDisk());
+    MachineState start = PrefetchingWorkers.of(setup.ahead(), setup.slowDisk());
     if (setup.distant()) {
       start.distance.measured(1);
       start.distance.wantSpares(1, Model.GRID);
@@ -86,7 +86,7 @@ record ModelWorker(
     return life == Life.ALIVE;
   }
 
-  ModelWorker step(WorkerState next, long wake) {
+  ModelWorker step(MachineState next, long wake) {
     return new ModelWorker(
         id, next, wake, life, wire, inbox, handlers, queued, unacked, lanes, nextTag, fresh,
         verdict);

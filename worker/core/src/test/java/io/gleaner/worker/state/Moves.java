@@ -453,7 +453,7 @@ final class Moves {
           () -> worker.id() + " is resized to " + wanted,
           world -> model.happen(world, w, new WorkerEvent.Resized(wanted)));
     }
-    if (worker.state().lifetime.stopAt() == WorkerState.NEVER) {
+    if (worker.state().lifetime.stopAt() == MachineState.NEVER) {
       fault(
           ModelFault.STOP,
           () -> worker.id() + " is asked to stop",

@@ -43,7 +43,7 @@ class PaceTest extends MachineCase {
           OutputFile.NONE);
 
   PaceTest() {
-    super(settings(4), WorkerState.START);
+    super(settings(4), MachineState.START);
   }
 
   private void exchanged(ClaimOutcome... outcomes) {

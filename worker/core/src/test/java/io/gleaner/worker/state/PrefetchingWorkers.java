@@ -5,13 +5,13 @@ final class PrefetchingWorkers {
   private PrefetchingWorkers() {}
 
   /** Returns a new worker that prefetches this many items. */
-  static WorkerState ahead(int items) {
+  static MachineState ahead(int items) {
     return of(items, false);
   }
 
   /** Returns a new prefetching worker. With {@code slowDisk}, it always treats barriers as slow. */
-  static WorkerState of(int ahead, boolean slowDisk) {
-    WorkerState state = WorkerState.START.copy();
+  static MachineState of(int ahead, boolean slowDisk) {
+    MachineState state = MachineState.START.copy();
     state.workload.updatePrefetch(new Prefetch(0, 0, ahead, 0, slowDisk ? Long.MAX_VALUE / 2 : 0));
     return state;
   }

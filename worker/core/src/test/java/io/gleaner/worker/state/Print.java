@@ -38,7 +38,7 @@ class Print {
   }
 
   final void time(long time) {
-    add(time == WorkerState.NEVER ? 1_000_000 : Math.max(PAST, time - world.now));
+    add(time == MachineState.NEVER ? 1_000_000 : Math.max(PAST, time - world.now));
   }
 
   final void token(long token) {

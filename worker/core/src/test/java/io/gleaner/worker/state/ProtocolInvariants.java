@@ -297,7 +297,7 @@ final class ProtocolInvariants {
 
   /** Checks that an idle worker has the credit to receive an item that is waiting in the queue. */
   private static void starving(World world, ModelWorker worker) {
-    WorkerState state = worker.state();
+    MachineState state = worker.state();
     boolean idle =
         worker.running()
             && worker.wire().isEmpty()
@@ -308,7 +308,7 @@ final class ProtocolInvariants {
             && state.session.view() != null
             && !state.session.view().phase().terminal()
             && world.now >= state.admission.hostPausedUntil()
-            && state.lifetime.stopAt() == WorkerState.NEVER
+            && state.lifetime.stopAt() == MachineState.NEVER
             && state.items.count(Step.WAITING) == 0;
     if (idle && !world.ready.isEmpty() && worker.laneWithCredit() == 0) {
       world.violated(LIVE_END + ": a free worker has no credit for a ready item");

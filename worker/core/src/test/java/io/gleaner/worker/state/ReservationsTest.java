@@ -31,7 +31,7 @@ class ReservationsTest extends MachineCase {
   private static final long NONE = AllocationLimits.NONE;
 
   ReservationsTest() {
-    super(settings(2), WorkerState.START);
+    super(settings(2), MachineState.START);
   }
 
   @Test

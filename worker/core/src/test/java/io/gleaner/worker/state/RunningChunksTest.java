@@ -26,7 +26,7 @@ class RunningChunksTest extends MachineCase {
   private static final Grant CHUNK = new Grant(-1, 1);
 
   RunningChunksTest() {
-    super(settings(100), WorkerState.START);
+    super(settings(100), MachineState.START);
   }
 
   @Test

@@ -111,7 +111,7 @@ class SlowBarrierTest {
       this(settings(1), PrefetchingWorkers.of(0, slowDisk));
     }
 
-    OneItem(WorkerSettings settings, WorkerState start) {
+    OneItem(WorkerSettings settings, MachineState start) {
       super(settings, start);
     }
 

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 @SuppressWarnings("EnumOrdinal")
 final class WorkerPrint extends Print {
   private final ModelWorker worker;
-  private final WorkerState state;
+  private final MachineState state;
   private final List<Integer> lanes;
 
   WorkerPrint(World world, FingerprintNames names, ModelWorker worker) {
@@ -68,7 +68,9 @@ final class WorkerPrint extends Print {
     machine();
   }
 
-  /** Adds the state machine's state. {@link WorkerStateTest} lists the fields that are left out. */
+  /**
+   * Adds the state machine's state. {@link MachineStateTest} lists the fields that are left out.
+   */
   private void machine() {
     add(state.items.size());
     for (int index : names.items()) {
@@ -111,7 +113,7 @@ final class WorkerPrint extends Print {
     session.toResend().forEach(this::request);
   }
 
-  private void queue(Lanes own) {
+  private void queue(LaneSet own) {
     add(own.queueUp());
     add(own.needBarriers());
     lanes(own.credits());
@@ -121,7 +123,7 @@ final class WorkerPrint extends Print {
     }
   }
 
-  private void barriers(Barriers barriers) {
+  private void barriers(BarrierState barriers) {
     add(barriers.isPending());
     add(barriers.forEnd() == 0 ? 99 : barriers.forEnd() - barriers.latest());
     add(barriers.forExtension() > barriers.latest());

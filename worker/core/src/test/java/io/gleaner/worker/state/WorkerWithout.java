@@ -28,13 +28,13 @@ final class WorkerWithout {
   }
 
   /** Takes a step like {@link WorkerMachine#next}, but without the removed rule. */
-  WorkerMachine.Next next(WorkerState before, List<WorkerEvent> events, long now) {
+  WorkerMachine.Next next(MachineState before, List<WorkerEvent> events, long now) {
     Deque<WorkerEvent> left = new ArrayDeque<>(events);
     List<WorkerEffect> effects = new ArrayList<>();
     WorkerMachine.Next next = new WorkerMachine.Next(before, effects, 0);
     while (!left.isEmpty()) {
       WorkerEvent event = left.remove();
-      WorkerState state = next.state().copy();
+      MachineState state = next.state().copy();
       WorkerEvent heard = heard(state, event, now);
       next = machine.next(state, List.of(heard), now);
       for (WorkerEffect effect : next.effects()) {
@@ -52,7 +52,7 @@ final class WorkerWithout {
     return new WorkerMachine.Next(next.state(), effects, next.wakeAt());
   }
 
-  private boolean needsNone(WorkerState state) {
+  private boolean needsNone(MachineState state) {
     if (state.barriers.forExtension() == state.barriers.latest()) {
       return removed == WorkerRule.EXTEND_BEHIND_A_BARRIER;
     }
@@ -62,7 +62,7 @@ final class WorkerWithout {
         : removed == WorkerRule.EXIT_BEHIND_A_BARRIER;
   }
 
-  private WorkerEvent heard(WorkerState state, WorkerEvent event, long now) {
+  private WorkerEvent heard(MachineState state, WorkerEvent event, long now) {
     InFlightItems items = state.items;
     switch (removed) {
       case A_BROKEN_BARRIER_IS_VOID -> {
@@ -75,7 +75,7 @@ final class WorkerWithout {
             && said.event() instanceof QueueEvent.Delivered delivered) {
           InFlightItem known = items.get(delivered.delivery().item().index());
           if (known != null
-              && state.lifetime.stopAt() == WorkerState.NEVER
+              && state.lifetime.stopAt() == MachineState.NEVER
               && state.session.view() != null) {
             items.put(known.withDeliveries(known.deliveries.plus(delivered.delivery().id())));
             return new WorkerEvent.Tick();

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.notation.JobName;
 
@@ -19,7 +19,7 @@ public interface ClusterRuns {
    * Returns a pool of workers that the cluster runs while this process watches. Problems that keep
    * them from working are reported to the listener.
    */
-  WorkerPool pool(ClusterJob job, RunSettings settings, WorkerListener listener);
+  WorkerPool pool(ClusterJob job, RunSettings settings, PoolListener listener);
 
   /** Returns the Job's private server, which need not exist yet. */
   ClusterServer server(JobName job, ClusterServer.Login login);

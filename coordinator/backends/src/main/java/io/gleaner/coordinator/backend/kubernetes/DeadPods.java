@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class DeadPods implements AutoCloseable {
   }
 
   /** Ends the leases of the Job's workers whose pods are known to have terminated. */
-  public void freeItems(JobSummary job) {
+  public void freeItems(JobSnapshot job) {
     List<String> killed =
         terminated.values().stream()
             .filter(pod -> !pod.killError().isEmpty())
@@ -58,9 +58,9 @@ public final class DeadPods implements AutoCloseable {
   }
 
   /** Returns true if any of the terminated workers held an item. */
-  private boolean revokeWorkers(JobSummary job) {
+  private boolean revokeWorkers(JobSnapshot job) {
     boolean heldItems = false;
-    for (JobSummary.RegisteredWorker worker : job.workers()) {
+    for (JobSnapshot.RegisteredWorker worker : job.workers()) {
       // A worker from a manifest chooses its own id, but has its pod's name as its host name.
       String id = worker.info().id();
       TerminatedPod pod = terminated.get(terminated.containsKey(id) ? id : worker.info().host());

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.sources.Surroundings;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
@@ -59,7 +59,7 @@ public final class KubernetesBackend implements WorkerBackend {
   }
 
   @Override
-  public WorkerPool start(OpenJob job, WorkerListener listener) {
+  public WorkerPool start(OpenJob job, PoolListener listener) {
     String login = job.endpoints().ledger().getRawUserInfo() + "@";
     Endpoints servers = configured.orElseGet(() -> privateServer(job.name(), login));
     ClusterJob workers = wanted.apply(job.name(), servers).withUid(job.uid());

@@ -6,10 +6,10 @@ import io.gleaner.coordinator.backend.WorkDigest;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
-import io.gleaner.coordinator.backend.slurm.plan.Demand;
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.GroupPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.NodePlanner;
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
+import io.gleaner.coordinator.backend.slurm.plan.SlotSupply;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.Requeue;
 import io.gleaner.coordinator.backend.slurm.pool.RunSetup;
@@ -33,7 +33,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.launch.Leftover;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -170,7 +170,7 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   private int workerSlots() {
-    return request.countsWorkers() ? request.job().handler().concurrency() : Demand.ANY_SIZE;
+    return request.countsWorkers() ? request.job().handler().concurrency() : SlotSupply.ANY_SIZE;
   }
 
   /** Returns the Job as its workers run it, which is known once the backend is prepared. */
@@ -264,7 +264,7 @@ public final class SlurmBackend implements WorkerBackend {
   }
 
   @Override
-  public WorkerPool start(OpenJob job, WorkerListener listener) {
+  public WorkerPool start(OpenJob job, PoolListener listener) {
     notices = listener.notices();
     HandlerSettings handler = workersJob().handler();
     RunSetup setup =
@@ -275,7 +275,7 @@ public final class SlurmBackend implements WorkerBackend {
             gateway,
             slurm.env());
     Scheduler scheduler;
-    Planner planner;
+    AllocationPlanner planner;
     int parallelism;
     if (surrounding != null) {
       parallelism = request.parallelism().orElse(fittingInside());
@@ -318,7 +318,7 @@ public final class SlurmBackend implements WorkerBackend {
         scheduler,
         planner,
         setup,
-        new Demand(parallelism, workerSlots(), request.job().policy().speculate() ? 2 : 1),
+        new SlotSupply(parallelism, workerSlots(), request.job().policy().speculate() ? 2 : 1),
         new SlurmPool.Limits(
             surrounding == null ? settings.maxPending() : Integer.MAX_VALUE,
             request.backoffLimit(),

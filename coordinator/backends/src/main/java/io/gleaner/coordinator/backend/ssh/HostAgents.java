@@ -2,7 +2,7 @@ package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,7 +20,7 @@ final class HostAgents {
   private static final int MAX_MISSES = 8;
 
   private final List<AgentNote> notes;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private volatile boolean holdLeases;
   private boolean joinFailed;
   private int misses;
@@ -31,7 +31,7 @@ final class HostAgents {
     AgentNote run() throws HostFailure, InterruptedException;
   }
 
-  HostAgents(List<AgentNote> adopted, WorkerListener listener) {
+  HostAgents(List<AgentNote> adopted, PoolListener listener) {
     this.notes = new CopyOnWriteArrayList<>(adopted);
     this.listener = listener;
     this.holdLeases = !adopted.isEmpty();

@@ -6,10 +6,10 @@ import static io.gleaner.settings.JobSettings.LOCAL_CHECKPOINTS;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.ProcessLauncher;
 import io.gleaner.coordinator.launch.SlotRange;
 import io.gleaner.coordinator.launch.StartedWorker;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
@@ -51,7 +51,7 @@ final class HostLauncher implements AutoCloseable {
   private final OpenJob job;
   private final @Nullable Path commandFile;
   private final int slotsPerWorker;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final ProcessLauncher launcher;
   private final Map<SshHost, Supplier<String>> ids = new HashMap<>();
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ final class HostLauncher implements AutoCloseable {
       boolean fixedConcurrency,
       OpenJob job,
       StartedWorker.Starter local,
-      WorkerListener listener) {
+      PoolListener listener) {
     this.handler = description.handler();
     this.job = job;
     this.commandFile = job.files().keepCommand(description.command());
@@ -197,7 +197,7 @@ final class HostLauncher implements AutoCloseable {
 
   private record Message(String text, AtomicBoolean printed) {}
 
-  private final class Reports implements WorkerListener {
+  private final class Reports implements PoolListener {
     @Override
     public void exited(String id, int exitCode) {
       Message last = lastMessages.remove(id);

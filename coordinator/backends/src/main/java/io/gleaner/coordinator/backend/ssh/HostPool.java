@@ -16,7 +16,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Duration;
@@ -76,7 +76,7 @@ final class HostPool implements WorkerPool {
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     Map<String, WorkerInfo> live = new HashMap<>();
     job.workers().stream().filter(job::isLive).forEach(it -> live.put(it.info().id(), it.info()));
     for (HostWorkers workers : hosts) {
@@ -107,7 +107,7 @@ final class HostPool implements WorkerPool {
   }
 
   /** Names the likeliest reason why an item that works here has failed on a host. */
-  private void explainScratchFolder(JobSummary job) {
+  private void explainScratchFolder(JobSnapshot job) {
     failedBefore = failedBefore < 0 ? job.failed() : failedBefore;
     if (job.failed() > failedBefore && !explainedScratchFolder) {
       explainedScratchFolder = true;
@@ -139,7 +139,7 @@ final class HostPool implements WorkerPool {
 
   /** Returns how many slots each host should have. A host that is not up has none. */
   private int[] shares(List<State> states) {
-    int[] shares = SlotShares.divide(parallelism.orElse(0), claims(states));
+    int[] shares = HostShares.divide(parallelism.orElse(0), claims(states));
     for (int at = 0; at < shares.length; at++) {
       if (!(states.get(at) instanceof Up up)) {
         shares[at] = 0;
@@ -189,26 +189,26 @@ final class HostPool implements WorkerPool {
   }
 
   /** A host that is still starting keeps a share, and is taken to be as large as the largest. */
-  private List<SlotShares.Claim> claims(List<State> states) {
+  private List<HostShares.Claim> claims(List<State> states) {
     int largest =
         states.stream()
             .mapToInt(it -> it instanceof Up up ? up.connection().capacity().usual() : 1)
             .max()
             .orElse(1);
-    List<SlotShares.Claim> claims = new ArrayList<>();
+    List<HostShares.Claim> claims = new ArrayList<>();
     for (int at = 0; at < hosts.size(); at++) {
       OptionalInt given = hosts.get(at).host.slots();
       int limit = given.orElse(HostCapacity.MAX_SLOTS);
       if (states.get(at) instanceof Up up) {
         HostCapacity capacity = up.connection().capacity();
         claims.add(
-            new SlotShares.Claim(
+            new HostShares.Claim(
                 given.orElse(capacity.usual()),
                 Math.min(limit, capacity.max()),
                 hosts.get(at).rank()));
       } else {
         claims.add(
-            new SlotShares.Claim(
+            new HostShares.Claim(
                 given.orElse(largest), states.get(at) instanceof Starting ? limit : 0, -1));
       }
     }
@@ -306,7 +306,7 @@ final class HostPool implements WorkerPool {
   }
 
   @Override
-  public boolean expectsHosts(JobSummary job) {
+  public boolean expectsHosts(JobSnapshot job) {
     Set<String> registered =
         job.workers().stream().map(it -> it.info().id()).collect(Collectors.toSet());
     return hosts.size() > 1 && hosts.stream().anyMatch(it -> it.expectsWorker(registered));

@@ -13,8 +13,8 @@ import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.launch.Leftover;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.StartedWorker;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.FrontEnd;
@@ -96,7 +96,7 @@ public final class SshBackend implements WorkerBackend {
   }
 
   @Override
-  public WorkerPool start(OpenJob job, WorkerListener listener) {
+  public WorkerPool start(OpenJob job, PoolListener listener) {
     Notices notices = listener.notices();
     StartedWorker.Starter local = software.local().apply(job);
     HostLauncher launcher =

@@ -8,10 +8,10 @@ import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -194,7 +194,7 @@ class SlurmBackendTest extends WorkerBackendContract {
     }
 
     @Override
-    public WorkerPool start(OpenJob job, WorkerListener listener) {
+    public WorkerPool start(OpenJob job, PoolListener listener) {
       WorkerPool pool = backend.start(job, listener);
       Instant began = Instant.now();
       return new WorkerPool() {
@@ -203,7 +203,7 @@ class SlurmBackendTest extends WorkerBackendContract {
         }
 
         @Override
-        public void tick(JobSummary summary, boolean ready, Instant now) {
+        public void tick(JobSnapshot summary, boolean ready, Instant now) {
           pool.tick(summary, ready, hurried(now));
         }
 

@@ -14,7 +14,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.TerminalText;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -206,7 +206,7 @@ public record CliContext(
   }
 
   /** Prints the summary of a Job, which is routine if all its items have succeeded. */
-  public void summarize(JobSummary job, String sentence) {
+  public void summarize(JobSnapshot job, String sentence) {
     if (!quiet || job.view().phase() != Phase.COMPLETE || job.failed() > 0) {
       say(sentence);
     }

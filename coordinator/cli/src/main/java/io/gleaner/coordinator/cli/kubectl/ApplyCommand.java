@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.manifest.Manifest;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterApplier;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.service.manifest.Manifest;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 public final class ApplyCommand extends CommonOptions implements Runnable {
   @Mixin private final ManifestFiles files = new ManifestFiles();
   @Mixin private final ClusterApplier.Options cluster = new ClusterApplier.Options();
-  @Mixin private final Submission submission = new Submission();
+  @Mixin private final ObjectSubmission submission = new ObjectSubmission();
 
   @Override
   public void run() {

@@ -1,5 +1,9 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.loop.CoordinatorService;
+import io.gleaner.coordinator.applied.loop.WorkQueueContext;
+import io.gleaner.coordinator.applied.loop.WorkQueueContext.QueueServers;
+import io.gleaner.coordinator.applied.process.ProcessRunner;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.PageOptions;
@@ -8,10 +12,6 @@ import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.coordinator.owner.StateLock;
-import io.gleaner.coordinator.service.loop.CoordinatorService;
-import io.gleaner.coordinator.service.loop.WorkQueueContext;
-import io.gleaner.coordinator.service.loop.WorkQueueContext.QueueServers;
-import io.gleaner.coordinator.service.process.ProcessRunner;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.progress.JobMetrics;
 import io.gleaner.endpoint.Endpoints;

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class CreateCommand extends CommonOptions {
 
   @Mixin private final ManifestFiles files = new ManifestFiles();
   @Mixin private final ConfigEntries entries = new ConfigEntries();
-  @Mixin private final Submission submission = new Submission();
+  @Mixin private final ObjectSubmission submission = new ObjectSubmission();
 
   public void run() {
     Kind kind = words.isEmpty() ? null : Kind.named(words.get(0)).orElse(null);

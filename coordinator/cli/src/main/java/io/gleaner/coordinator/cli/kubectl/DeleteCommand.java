@@ -1,5 +1,12 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.NamespaceRules;
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.client.WaitCondition;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.StoredObject.Deletion;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -12,13 +19,6 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.StateLock;
-import io.gleaner.coordinator.service.client.NamespaceRules;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.client.WaitCondition;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.notation.JobName;

@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.cli.kubectl;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.client.JsonPathTemplate;
+import io.gleaner.coordinator.applied.client.NamespaceRules;
+import io.gleaner.coordinator.applied.display.Table;
+import io.gleaner.coordinator.applied.display.Tables;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.ControlPlane;
-import io.gleaner.coordinator.service.client.JsonPathTemplate;
-import io.gleaner.coordinator.service.client.NamespaceRules;
-import io.gleaner.coordinator.service.display.Table;
-import io.gleaner.coordinator.service.display.Tables;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -18,7 +18,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.notation.JobName;
@@ -86,7 +86,7 @@ final class JobLogs {
     boolean last;
     do {
       // The state is read first, so that nothing which was logged before the end is missed.
-      JobSummary summary = session.summary();
+      JobSnapshot summary = session.summary();
       requireItem(summary, positions);
       last = !follow || servers.own() || isOver(session, summary, logs, index);
       logs.update(session.logFeed(), () -> leases(servers, session));
@@ -162,7 +162,7 @@ final class JobLogs {
     return servers.own() ? List.of() : session.read(ledger -> ledger.leasedItems(MAX_LEASES));
   }
 
-  private void requireItem(JobSummary summary, MessagePositions positions) {
+  private void requireItem(JobSnapshot summary, MessagePositions positions) {
     Long item = query.item();
     if (item == null
         || summary.total() < 0
@@ -183,7 +183,8 @@ final class JobLogs {
   }
 
   /** Returns true if no further attempt can match the query, whose item has this index. */
-  private boolean isOver(JobSession session, JobSummary summary, LogView logs, OptionalLong index) {
+  private boolean isOver(
+      JobSession session, JobSnapshot summary, LogView logs, OptionalLong index) {
     if (summary.view().isOver()) {
       return true;
     }

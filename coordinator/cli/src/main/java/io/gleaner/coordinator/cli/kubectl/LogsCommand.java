@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.StoredObject.Owner;
+import io.gleaner.coordinator.applied.objects.WorkerRecord;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobLocator;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.StoredObject.Owner;
-import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.watch.itemlog.LogQuery;
 import io.gleaner.disk.LineReader;
 import io.gleaner.failure.GleanerException;

@@ -2,13 +2,13 @@ package io.gleaner.coordinator.cli.kubectl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.manifest.ManifestReader;
+import io.gleaner.coordinator.applied.manifest.ManifestReader.ManifestFile;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
+import io.gleaner.coordinator.applied.objects.Kind;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.manifest.ManifestReader;
-import io.gleaner.coordinator.service.manifest.ManifestReader.ManifestFile;
-import io.gleaner.coordinator.service.manifest.YamlDocuments;
-import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import java.io.BufferedInputStream;

@@ -1,15 +1,15 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.LabelSelector;
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.PodMetadata;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.objects.StoredObject.Owner;
+import io.gleaner.coordinator.applied.objects.WorkerRecord;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.ControlPlane;
-import io.gleaner.coordinator.service.client.LabelSelector;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.PodMetadata;
-import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.coordinator.service.objects.StoredObject.Owner;
-import io.gleaner.coordinator.service.objects.WorkerRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,17 +1,17 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.LabelSelector;
+import io.gleaner.coordinator.applied.client.ObjectEditor;
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.display.Table;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
+import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.manage.AttachedOverview;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobServers;
-import io.gleaner.coordinator.service.client.LabelSelector;
-import io.gleaner.coordinator.service.client.ObjectEditor;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.display.Table;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
-import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.watch.page.FailureIndex;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageSource;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.kubectl;
 
-import io.gleaner.coordinator.service.client.LabelSelector;
+import io.gleaner.coordinator.applied.client.LabelSelector;
 import picocli.CommandLine.Option;
 
 /** The option {@code -l}, which several commands share. */

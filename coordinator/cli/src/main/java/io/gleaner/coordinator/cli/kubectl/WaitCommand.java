@@ -1,5 +1,10 @@
 package io.gleaner.coordinator.cli.kubectl;
 
+import io.gleaner.coordinator.applied.client.NamespaceRules;
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.client.WaitCondition;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
@@ -14,15 +19,10 @@ import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.launch.WorkerPool;
-import io.gleaner.coordinator.service.client.NamespaceRules;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.client.WaitCondition;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
@@ -150,7 +150,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   private void awaitRun(JobServers servers, StopSignal stop) {
     // Starting the embedded servers may have used up the timeout, but they answer at once, so it is
     // not applied to them.
-    Optional<JobSummary> cancelled =
+    Optional<JobSnapshot> cancelled =
         new LaterRounds(servers).await(servers.own() ? new StopSignal() : stop);
     if (cancelled.isPresent()) {
       context.summarize(cancelled.get(), Verdict.sentence(cancelled.get()));
@@ -168,7 +168,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
           isSubmitted
               ? LostItemsCheck.ofSubmitted(() -> presentQueue(servers, session.summary()))
               : new LostItemsCheck(queue.admin());
-      JobSummary end;
+      JobSnapshot end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
         end = attached.awaitEnd(workers, stop, progress::update);
       } finally {
@@ -206,7 +206,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   }
 
   /** A retry gives a submitted Job other queues. */
-  private static QueueAccess presentQueue(JobServers servers, JobSummary job) {
+  private static QueueAccess presentQueue(JobServers servers, JobSnapshot job) {
     return servers.queue(job.queueSuffix().orElse(""), "wait");
   }
 

@@ -28,7 +28,7 @@ import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.CollectingRun;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +99,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     private final FailureTally failures;
     private @Nullable JobSession session;
     private @Nullable Results results;
-    private @Nullable JobSummary last;
+    private @Nullable JobSnapshot last;
     private long runSeenAt = System.nanoTime();
     private boolean collectedElsewhere;
 
@@ -152,7 +152,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
         return;
       }
       try (JobAttachment other = servers.attach("attach", stop)) {
-        JobSummary seen = other.session().summary();
+        JobSnapshot seen = other.session().summary();
         List<ResultPlace> places = ResultPlace.of(other.session());
         collectedElsewhere =
             servers.hasRun(seen)
@@ -213,7 +213,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
           () -> {});
     }
 
-    private void seen(JobSession current, JobSummary state) {
+    private void seen(JobSession current, JobSnapshot state) {
       session = current;
       last = state;
       progress.update(
@@ -237,7 +237,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     }
 
     /** Throws once the Job has been without a run and without workers for a while. */
-    private void requireRun(JobServers servers, JobSession current, JobSummary state) {
+    private void requireRun(JobServers servers, JobSession current, JobSnapshot state) {
       // A submitted Job has no worker between its turns.
       if (current.isLedByAnother(state)
           || state.hasLiveWorkers()

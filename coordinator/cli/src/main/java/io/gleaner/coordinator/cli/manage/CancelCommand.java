@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.client.ObjectNames;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -13,15 +16,12 @@ import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.messages.GivenUpMessages;
-import io.gleaner.coordinator.service.client.ObjectNames;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
     }
     try (JobAttachment attached = attach(servers)) {
       JobSession session = attached.session();
-      JobSummary before = session.summary();
+      JobSnapshot before = session.summary();
       requireActiveOrCancelled(before);
       attached.cancel();
       if (before.view().suspended()) {
@@ -111,7 +111,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
           }
         }
       }
-      JobSummary after = session.summary();
+      JobSnapshot after = session.summary();
       requireActiveOrCancelled(after);
       String stopped =
           before.running() == 0
@@ -128,7 +128,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
     }
   }
 
-  private static void requireActiveOrCancelled(JobSummary job) {
+  private static void requireActiveOrCancelled(JobSnapshot job) {
     if (!job.view().reason().equals(JobView.CANCELLED)) {
       Suspension.requireActive(job, "cancel");
     }

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.display.Ages;
+import io.gleaner.coordinator.applied.display.Table;
 import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.concurrent.Background;
@@ -12,8 +14,6 @@ import io.gleaner.coordinator.job.files.LastSeen;
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Ownership;
-import io.gleaner.coordinator.service.display.Ages;
-import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

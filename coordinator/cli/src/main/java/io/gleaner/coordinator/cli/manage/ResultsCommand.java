@@ -15,7 +15,7 @@ import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   }
 
   /** Says how many items have no successful result, so that a part is not taken for the whole. */
-  private void reportUnfinished(JobSummary summary, @Nullable ResultLog log) {
+  private void reportUnfinished(JobSnapshot summary, @Nullable ResultLog log) {
     if (summary.spec().discardsResults()) {
       context.say(
           "job %s has no results, because it was %s. For its progress, run: gleaner status %1$s"

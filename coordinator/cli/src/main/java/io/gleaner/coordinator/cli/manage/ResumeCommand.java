@@ -1,14 +1,14 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.relaunch.RestartOptions;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.ExitCode;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -49,7 +49,7 @@ public final class ResumeCommand extends Suspension implements Callable<Integer>
         }
         // This is checked last, because the Job may have ended while it was suspended, and the
         // cluster must be resumed anyway.
-        JobSummary job = session.summary();
+        JobSnapshot job = session.summary();
         if (job.ended() && restart.isWanted()) {
           // Its run may have stopped before it had delivered everything.
           return;

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.job.session.RateChange;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.List;

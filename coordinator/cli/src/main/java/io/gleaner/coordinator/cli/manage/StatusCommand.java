@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.display.Table;
+import io.gleaner.coordinator.applied.objects.Kind;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.batch.BatchRun;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
@@ -22,17 +24,15 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ListCounts;
-import io.gleaner.coordinator.service.display.Table;
-import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.LostHost;
 import io.gleaner.coordinator.standstill.QueueState;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Provenance;
@@ -124,11 +124,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   }
 
   private void show(JobServers servers) {
-    Optional<JobSummary> summary;
+    Optional<JobSnapshot> summary;
     Optional<LaterRound> round;
     Optional<Provenance> provenance;
     QueueState queue;
-    Optional<Standstill> standstill;
+    Optional<StandstillReport> standstill;
     try (LedgerCalls ledger = servers.ledger("status", new StopSignal())) {
       summary = ledger.read(LedgerReading::summary);
       provenance =
@@ -186,7 +186,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         .flatMap(it -> it.notice(servers.job().value(), context.frontEnd()))
         .ifPresent(context::say);
     if (format != Format.JSON) {
-      standstill.map(Standstill::message).ifPresent(context::say);
+      standstill.map(StandstillReport::message).ifPresent(context::say);
       if (standstill.filter(it -> it.cause() == Cause.LOST_HOST).isEmpty()) {
         LostHost.all(summary.get()).forEach(host -> context.say(host.describe()));
       }
@@ -216,7 +216,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   }
 
   /** Adds what a client needs in order to resume the Job; see docs/internals/python.md. */
-  private static void addForClient(ObjectNode json, JobServers servers, JobSummary job) {
+  private static void addForClient(ObjectNode json, JobServers servers, JobSnapshot job) {
     SourceRecord images = new SourceRecord();
     images.addImages(ResultSources.read(new JobFiles(servers.folder(), job.uid())));
     json.put("images", images.text());
@@ -233,7 +233,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         !folder.names(it -> it == StateEntry.SSH_WORKERS || it == StateEntry.SLURM_RUN).isEmpty());
   }
 
-  private static void addWorkers(ObjectNode json, JobSummary job) {
+  private static void addWorkers(ObjectNode json, JobSnapshot job) {
     ArrayNode workers = json.putArray("workers");
     for (RegisteredWorker worker : job.workers()) {
       WorkerInfo info = worker.info();
@@ -261,7 +261,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     }
   }
 
-  private static void addStandstill(ObjectNode json, Optional<Standstill> standstill) {
+  private static void addStandstill(ObjectNode json, Optional<StandstillReport> standstill) {
     json.putNull("standstill");
     standstill.ifPresent(it ->
         json.putObject("standstill").put("cause", it.cause().word()).put("message", it.message()));

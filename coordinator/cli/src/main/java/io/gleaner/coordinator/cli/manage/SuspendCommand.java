@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ControlPlane;
@@ -7,10 +8,9 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,7 +58,7 @@ public final class SuspendCommand extends Suspension implements Runnable {
     if (servers.haveApplied()) {
       // The Job has no ledger until its coordinator has started it.
       long running =
-          servers.summary("suspend", new StopSignal()).map(JobSummary::running).orElse(0L);
+          servers.summary("suspend", new StopSignal()).map(JobSnapshot::running).orElse(0L);
       if (finish) {
         servers.drainApplied();
       } else {
@@ -69,7 +69,7 @@ public final class SuspendCommand extends Suspension implements Runnable {
     }
     try (JobAttachment attached = servers.attach("suspend")) {
       JobSession session = attached.session();
-      JobSummary before = session.summary();
+      JobSnapshot before = session.summary();
       requireActive(before, "suspend");
       try (AppliedCluster applied = cluster.applied(servers, session.uid()).orElse(null)) {
         if (finish) {
@@ -109,7 +109,7 @@ public final class SuspendCommand extends Suspension implements Runnable {
    * afterwards.
    */
   private void suspendAfterDrain(JobSession session, AppliedCluster applied) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (job.view().draining()) {
       context.say(
           "waiting to suspend the Kubernetes Job. If you stop this command, run it again later.");

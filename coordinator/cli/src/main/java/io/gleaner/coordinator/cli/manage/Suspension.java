@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.objects.Kind;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public class Suspension extends CommonOptions {
   }
 
   /** Throws if the Job has ended, with a message that there is nothing to {@code verb}. */
-  static void requireActive(JobSummary job, String verb) {
+  static void requireActive(JobSnapshot job, String verb) {
     if (job.ended()) {
       throw GleanerException.permanent(
           "%s There is nothing to %s.".formatted(Verdict.sentence(job), verb));

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.FullScreen;
 import io.gleaner.coordinator.concurrent.RetryLoop;
@@ -14,7 +15,6 @@ import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.progress.JobScreen;
@@ -23,7 +23,7 @@ import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import java.io.IOException;
@@ -133,7 +133,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     StopSignal never = new StopSignal();
     while (true) {
       JobOverview picture = reader.look();
-      JobSummary job = picture.job();
+      JobSnapshot job = picture.job();
       progress.update(job, picture.counts());
       if (job.ended() || out.checkError() || !never.pause(EVERY)) {
         return picture;
@@ -165,7 +165,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     /**
      * Retries the failed items. The Job's leader publishes them, or this process if there is none.
      */
-    private String retry(JobSummary job) {
+    private String retry(JobSnapshot job) {
       if (job.submission().isPresent()
           || (job.ended() && JobParameters.takesMessages(job.spec()))) {
         return new JobRetry(servers, QueueType.QUORUM).retry(List.of());
@@ -180,7 +180,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
       }
     }
 
-    private static String suspensionKeys(JobSummary job) {
+    private static String suspensionKeys(JobSnapshot job) {
       if (job.view().suspended()) {
         return "s resume";
       }
@@ -191,7 +191,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     /**
      * Suspends or resumes the Job. With {@code finish}, running items end before it is suspended.
      */
-    private String toggleSuspension(JobSummary job, boolean finish) {
+    private String toggleSuspension(JobSnapshot job, boolean finish) {
       JobAttachment control = new JobAttachment(servers, session);
       String items = Texts.count(job.running(), "running item");
       if (job.view().suspended() || (finish && job.view().draining())) {

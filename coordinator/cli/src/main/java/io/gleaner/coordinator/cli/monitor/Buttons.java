@@ -10,7 +10,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Submission;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
@@ -101,8 +101,8 @@ final class Buttons {
    * cannot be reached, so that the Job is not reopened in vain.
    */
   private static QueueType queueType(JobServers servers) {
-    Optional<JobSummary> job = servers.summary(ROLE, new StopSignal());
-    if (job.flatMap(JobSummary::submission).filter(Submission::hasList).isPresent()) {
+    Optional<JobSnapshot> job = servers.summary(ROLE, new StopSignal());
+    if (job.flatMap(JobSnapshot::submission).filter(Submission::hasList).isPresent()) {
       // The ledger holds this Job's items, so its retry needs no broker.
       return QueueType.QUORUM;
     }

@@ -5,12 +5,12 @@ import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.Observation;
 import io.gleaner.coordinator.standstill.QueueState;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.watch.page.JobSpeed;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LaterRound;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -24,7 +24,7 @@ final class FollowedJob implements AutoCloseable {
   private final FactReader reader;
   private final Observation observation = new Observation();
   private final JobSpeed speed = new JobSpeed();
-  private JobSummary latest;
+  private JobSnapshot latest;
 
   /**
    * Prepares to follow a Job that has just been read.
@@ -33,8 +33,8 @@ final class FollowedJob implements AutoCloseable {
    */
   FollowedJob(
       SharedServers servers,
-      JobSummary job,
-      Function<JobSummary, QueueState> queue,
+      JobSnapshot job,
+      Function<JobSnapshot, QueueState> queue,
       Notices notices) {
     latest = job;
     uid = job.uid();
@@ -47,7 +47,7 @@ final class FollowedJob implements AutoCloseable {
     return ledger.reading().summary().filter(job -> job.uid().equals(uid)).map(this::describe);
   }
 
-  private MonitoredJob describe(JobSummary job) {
+  private MonitoredJob describe(JobSnapshot job) {
     latest = job;
     Optional<LaterRound> round =
         LaterRound.mayFollow(job)
@@ -59,7 +59,7 @@ final class FollowedJob implements AutoCloseable {
           OptionalDouble.empty());
     }
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    Optional<Standstill> standstill = Diagnosis.of(observation.next(reader, job, now));
+    Optional<StandstillReport> standstill = Diagnosis.of(observation.next(reader, job, now));
     return MonitoredJob.of(new WatchedJob(job, standstill), speed.update(now, job, standstill));
   }
 

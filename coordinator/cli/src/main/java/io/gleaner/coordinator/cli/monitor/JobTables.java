@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.cli.monitor;
 
-import io.gleaner.coordinator.service.display.Ages;
+import io.gleaner.coordinator.applied.display.Ages;
 import io.gleaner.coordinator.watch.page.PageSource.AllJobs;
 import io.gleaner.coordinator.watch.page.PageSource.JobRow;
 import io.gleaner.coordinator.watch.page.PageSource.JobSection;

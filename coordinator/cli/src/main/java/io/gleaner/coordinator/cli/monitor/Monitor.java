@@ -11,7 +11,7 @@ import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.JobListing;
 import java.time.Duration;
@@ -196,13 +196,13 @@ final class Monitor implements AutoCloseable {
         () -> jobs.remove(name));
   }
 
-  private FollowedJob startFollowing(JobSummary job) {
+  private FollowedJob startFollowing(JobSnapshot job) {
     FollowedJob started = new FollowedJob(servers, job, this::queueState, caller);
     followed.put(job.job(), started);
     return started;
   }
 
-  private QueueState queueState(JobSummary job) {
+  private QueueState queueState(JobSnapshot job) {
     String error = broker.lastProblem();
     if (!error.isEmpty()) {
       return new QueueState.Unreachable(error);

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.standstill.FactReader;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.watch.page.FailureIndex;
@@ -17,7 +17,7 @@ import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class MonitorPage implements PageSource, AutoCloseable {
 
   private OfJob pageOf(OverviewReader reader) {
     JobOverview picture = reader.share(false);
-    JobSummary job = picture.job();
+    JobSnapshot job = picture.job();
     String standstill =
         picture.standstill().isEmpty() ? listedStandstill(job) : picture.standstill();
     return new OfJob(
@@ -71,24 +71,24 @@ final class MonitorPage implements PageSource, AutoCloseable {
   }
 
   /** A page that has just been opened has no diagnosis of its own yet, but the list may. */
-  private String listedStandstill(JobSummary job) {
+  private String listedStandstill(JobSnapshot job) {
     return monitor.snapshot().jobs().stream()
         .flatMap(listed -> listed.watched().stream())
         .filter(listed -> isUnchanged(listed.summary(), job))
         .flatMap(listed -> listed.standstill().stream())
-        .map(Standstill::message)
+        .map(StandstillReport::message)
         .findFirst()
         .orElse("");
   }
 
-  private static boolean isUnchanged(JobSummary before, JobSummary job) {
+  private static boolean isUnchanged(JobSnapshot before, JobSnapshot job) {
     return before.uid().equals(job.uid())
         && before.view().equals(job.view())
         && before.unfinished() == job.unfinished()
         && before.workers().size() == job.workers().size();
   }
 
-  private static List<String> actions(JobSummary job) {
+  private static List<String> actions(JobSnapshot job) {
     List<String> actions = new ArrayList<>();
     // A retry also reopens a Job that was cancelled or has missed its deadline.
     if (job.failed() > 0 || job.view().phase() == Phase.FAILED) {
@@ -144,7 +144,7 @@ final class MonitorPage implements PageSource, AutoCloseable {
     }
   }
 
-  private JobSummary summary(JobName job) {
+  private JobSnapshot summary(JobName job) {
     boolean isOtherVersion =
         monitor.snapshot().jobs().stream()
             .anyMatch(it -> it.name().equals(job.value()) && it.isOtherVersion());
@@ -161,12 +161,12 @@ final class MonitorPage implements PageSource, AutoCloseable {
                     .formatted(job)));
   }
 
-  private synchronized OverviewReader reader(JobSummary job) {
+  private synchronized OverviewReader reader(JobSnapshot job) {
     return open.computeIfAbsent(job.uid(), uid -> attach(job)).reader();
   }
 
   /** Opens a Job without a write, so that its page also works while Redis refuses writes. */
-  private AttachedOverview attach(JobSummary job) {
+  private AttachedOverview attach(JobSnapshot job) {
     JobServers own =
         new JobServers(new JobName(job.job()), servers.endpoints(), null, () -> {}, context);
     JobSession session = servers.session(job, Monitor.noRetry(context));

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.progress.JobFigures;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
@@ -61,7 +61,7 @@ record MonitoredJob(
   }
 
   static MonitoredJob of(WatchedJob watched, OptionalDouble perSecond) {
-    JobSummary job = watched.summary();
+    JobSnapshot job = watched.summary();
     return new MonitoredJob(
         JobFigures.of(job),
         PageSource.statusOf(job),

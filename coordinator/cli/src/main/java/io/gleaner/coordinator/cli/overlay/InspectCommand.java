@@ -7,7 +7,7 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.messages.MessageSource;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,7 +41,7 @@ public final class InspectCommand extends CommonOptions implements Callable<Inte
       context.println(
           given.value("--message-log").orElse(MessageSource.defaultLog(job).toString()));
     }
-    Optional<JobSummary> stored;
+    Optional<JobSnapshot> stored;
     try (JobServers servers = locator().shared(job)) {
       stored = servers.summary("status", new StopSignal());
     }

@@ -17,7 +17,7 @@ import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.platform.ThisHost;
 import io.gleaner.process.Signals;
@@ -47,7 +47,7 @@ final class Restart {
   private final boolean detach;
 
   /** The Job after the change, or null if it was applied and has no ledger yet. */
-  private @Nullable JobSummary job;
+  private @Nullable JobSnapshot job;
 
   private boolean running;
 
@@ -89,7 +89,7 @@ final class Restart {
    * results and its --on-end notification. With --update or --refresh it could begin a new Job
    * instead.
    */
-  private boolean canDeliverEnd(JobSummary ended) {
+  private boolean canDeliverEnd(JobSnapshot ended) {
     return StoredRun.read(folder, ended.uid())
         .filter(run ->
             run.obstacle().isEmpty()

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.endpoint.Endpoints;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.statefolder.StateFolder;
 import java.net.URI;
 import java.nio.file.Files;
@@ -128,7 +128,7 @@ public final class RunRecorder {
    *
    * @param checked is present while the input is compared with that of an earlier run
    */
-  public void progress(JobSummary job, OptionalLong checked) {
+  public void progress(JobSnapshot job, OptionalLong checked) {
     boolean hasItems = checked.isEmpty() && (job.filled() > 0 || job.total() >= 0);
     boolean hasWorkers =
         job.hasLiveWorkers() || System.nanoTime() - beganAt > WORKER_TIMEOUT.toNanos();

@@ -28,7 +28,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.metrics.MetricsServer;
 import java.nio.file.Path;
@@ -167,7 +167,7 @@ abstract class Foreground implements RunOwner {
   }
 
   @Override
-  public final void progress(JobSummary job, OptionalLong total) {
+  public final void progress(JobSnapshot job, OptionalLong total) {
     progress.update(job, total, run.checked());
     observe(job);
     if (options.job.halt != null) {
@@ -176,7 +176,7 @@ abstract class Foreground implements RunOwner {
   }
 
   /** Receives the Job's state several times a second. */
-  void observe(JobSummary job) {}
+  void observe(JobSnapshot job) {}
 
   @Override
   public final void workerRemark(String sentence) {
@@ -251,7 +251,7 @@ abstract class Foreground implements RunOwner {
   }
 
   /** Says what has failed in this run, if anything has. */
-  final void summarizeFailures(JobSummary job) {
+  final void summarizeFailures(JobSnapshot job) {
     if (job.ended()) {
       failures.readDetails(run.session());
     }

@@ -22,7 +22,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerReport;
 import io.gleaner.statefolder.StateEntry;
 import io.gleaner.statefolder.StateFolder;
@@ -196,7 +196,7 @@ final class ForegroundFill extends Foreground {
   }
 
   @Override
-  void observe(JobSummary job) {
+  void observe(JobSnapshot job) {
     if (followed == null
         || interruption.stop.requested()
         || System.nanoTime() - nextCheckNanos < 0) {

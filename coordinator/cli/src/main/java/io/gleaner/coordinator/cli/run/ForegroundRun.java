@@ -28,7 +28,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.HandlerSettings;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ final class ForegroundRun extends Foreground {
   volatile boolean ended;
 
   /** Receives the Job's state, and how much of its input was compared, several times a second. */
-  BiConsumer<JobSummary, OptionalLong> observer = (job, checked) -> {};
+  BiConsumer<JobSnapshot, OptionalLong> observer = (job, checked) -> {};
 
   /**
    * Creates the display of an open Job.
@@ -88,7 +88,7 @@ final class ForegroundRun extends Foreground {
   ExitCode run(Work work, Supplier<String> again) {
     HandlerSettings handler = work.handler();
     long began = System.nanoTime();
-    JobSummary before = run.start(this);
+    JobSnapshot before = run.start(this);
     reports.reportEnds(run, context);
     if (!options.sortsItems() && !options.results.hasClient()) {
       orderAdvice.beginAt(before.now());
@@ -150,7 +150,7 @@ final class ForegroundRun extends Foreground {
   }
 
   @Override
-  public void found(JobSummary job) {
+  public void found(JobSnapshot job) {
     if (job.ended()) {
       progress.end();
     } else if (job.view().suspended()) {
@@ -159,7 +159,7 @@ final class ForegroundRun extends Foreground {
   }
 
   @Override
-  void observe(JobSummary job) {
+  void observe(JobSnapshot job) {
     observer.accept(job, run.checked());
     orderAdvice.running(job.running());
     reports.reportSlots(run, context);
@@ -230,7 +230,7 @@ final class ForegroundRun extends Foreground {
         || files.haveEarlier()) {
       return false;
     }
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     return job.done() + job.failed() + job.continuations() == 0;
   }
 
@@ -239,7 +239,7 @@ final class ForegroundRun extends Foreground {
     return run.isDiscarded();
   }
 
-  private ExitCode endedBefore(JobSummary summary, Work work) {
+  private ExitCode endedBefore(JobSnapshot summary, Work work) {
     context.summarize(summary, Verdict.sentence(summary) + " Nothing was run.");
     ended = true;
     if (options.results.toStandardOutput() && Terminal.isStandardOutput()) {
@@ -253,7 +253,7 @@ final class ForegroundRun extends Foreground {
     return Verdict.exitCode(summary);
   }
 
-  private ExitCode verdict(JobSummary before, JobSummary end, long began, Work work) {
+  private ExitCode verdict(JobSnapshot before, JobSnapshot end, long began, Work work) {
     if (end.failed() > 0) {
       summarizeFailures(end);
       // A retry would use the old cells, and wrong sizes are corrected in the table.
@@ -276,7 +276,7 @@ final class ForegroundRun extends Foreground {
    *
    * @param withThisCommand whether the stored command line or the stored items would not do
    */
-  private String toTryAgain(JobSummary job, Work work, boolean withThisCommand) {
+  private String toTryAgain(JobSnapshot job, Work work, boolean withThisCommand) {
     if (context.frontEnd() == FrontEnd.NIGHTLY) {
       return options.items.mayChange()
           ? "The next night tries again, and so does k8s-manifests/run-job."

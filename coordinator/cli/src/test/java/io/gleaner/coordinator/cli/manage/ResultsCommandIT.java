@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.redis.RedisStore;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.jvm.TestJvm;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.redis.InstalledRedis;
@@ -49,7 +49,7 @@ class ResultsCommandIT {
             .until(() -> ledger.summary().filter(job -> !job.leader().isEmpty()).isPresent());
         new ProcessBuilder("kill", "-TERM", String.valueOf(results.pid())).start().waitFor();
         assertThat(results.waitFor()).isEqualTo(75);
-        assertThat(ledger.summary().map(JobSummary::leader)).hasValue("");
+        assertThat(ledger.summary().map(JobSnapshot::leader)).hasValue("");
       } finally {
         results.destroyForcibly();
       }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -252,13 +252,13 @@ class RefillIT {
     return job.gleaner("results j -k").out().lines();
   }
 
-  private JobSummary summary() {
+  private JobSnapshot summary() {
     try (RedisLedger ledger = RedisLedgers.connect(redis.uri(), "j", "test")) {
       return ledger.summary().orElseThrow();
     }
   }
 
-  private void await(Predicate<JobSummary> condition) {
+  private void await(Predicate<JobSnapshot> condition) {
     // There is no Job while a redo replaces it.
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))

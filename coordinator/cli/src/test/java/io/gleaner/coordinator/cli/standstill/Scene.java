@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.Job;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -84,7 +84,7 @@ final class Scene implements AutoCloseable {
     await("the first item").until(() -> Files.exists(folder.resolve("began")));
   }
 
-  JobSummary awaitJob() {
+  JobSnapshot awaitJob() {
     await("the Job").until(() -> ledger.summary().isPresent());
     return ledger.summary().orElseThrow();
   }

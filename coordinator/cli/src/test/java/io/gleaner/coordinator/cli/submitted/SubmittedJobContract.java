@@ -19,7 +19,8 @@ import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.handler.AttemptFailure;
@@ -586,7 +587,7 @@ abstract class SubmittedJobContract {
     assertThat(Set.copyOf(succeeded)).isEqualTo(Set.copyOf(ids(size)));
   }
 
-  private io.gleaner.ledger.JobSummary stored() {
+  private JobSnapshot stored() {
     return servers.read("j").orElseThrow();
   }
 

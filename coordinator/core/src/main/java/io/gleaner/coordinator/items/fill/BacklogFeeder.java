@@ -8,7 +8,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Needs;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
@@ -89,7 +89,7 @@ public final class BacklogFeeder {
     BitSet settled = session.read(LedgerReading::settled);
     long rank = 0;
     long nextFound = 0;
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     Backlog backlog = snapshots.at(job);
     while (true) {
       boolean hasRoom = backlog.items() < limit();
@@ -125,7 +125,7 @@ public final class BacklogFeeder {
     }
   }
 
-  private static long ended(JobSummary job) {
+  private static long ended(JobSnapshot job) {
     return job.done() + job.failed();
   }
 

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.items.fill;
 
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -22,7 +22,7 @@ final class BacklogSnapshots {
   }
 
   /** Returns a snapshot that reflects every event in a summary. */
-  Backlog at(JobSummary job) {
+  Backlog at(JobSnapshot job) {
     List<?> signs = signsOfEvents(job);
     boolean hasEvents = !signs.equals(lastSigns);
     if (hasEvents || job.now() >= dueAt) {
@@ -42,7 +42,7 @@ final class BacklogSnapshots {
     lastSigns = List.of();
   }
 
-  private static List<?> signsOfEvents(JobSummary job) {
+  private static List<?> signsOfEvents(JobSnapshot job) {
     return List.of(
         job.view(),
         job.done(),

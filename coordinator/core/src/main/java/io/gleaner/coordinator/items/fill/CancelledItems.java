@@ -7,7 +7,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class CancelledItems {
   }
 
   /** Handles the items that were cancelled since the last call. */
-  void bury(JobSummary job, StopToken stop) {
+  void bury(JobSnapshot job, StopToken stop) {
     List<Long> marked = session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL));
     NavigableSet<Long> fresh = new TreeSet<>(marked);
     fresh.removeAll(offered);

@@ -16,7 +16,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ColumnRecord;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -427,7 +427,7 @@ public final class Filler {
     }
   }
 
-  private void auditOnce(JobSummary job, RetryLoop auditRetry) {
+  private void auditOnce(JobSnapshot job, RetryLoop auditRetry) {
     if (job.ended()) {
       return;
     }

@@ -4,7 +4,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.DroppedMessages;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
 import java.util.BitSet;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * the input, and so can only fail the Job. It therefore requires that the queue answers and that no
  * coordinator leads the Job, and it waits longer than a filler does before publishing items again.
  */
-public final class LostItemsCheck implements Function<JobSummary, Optional<String>> {
+public final class LostItemsCheck implements Function<JobSnapshot, Optional<String>> {
   /**
    * The failure reason of a Job whose unfinished items were neither in the queue nor held by a
    * worker.
@@ -80,7 +80,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
    * never end.
    */
   @Override
-  public Optional<String> apply(JobSummary job) {
+  public Optional<String> apply(JobSnapshot job) {
     if (!job.leader().isEmpty() || job.hasList()) {
       audit.reset();
     } else if (Math.abs(job.now() - checkedAt) >= CHECK_INTERVAL_MILLIS) {
@@ -150,7 +150,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      * Returns for how many milliseconds items have seemed missing. It queries the queue only if all
      * workers are idle.
      */
-    long missingFor(JobSummary job) {
+    long missingFor(JobSnapshot job) {
       if (!idle(job) || depth().items() > 0) {
         reset();
         return 0;
@@ -196,7 +196,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      * Returns how many milliseconds an item can seem missing merely because a worker has failed.
      * This covers the worker's last heartbeat, the broker's timeout for it, and its lease.
      */
-    static long toleranceMillis(JobSummary job) {
+    static long toleranceMillis(JobSnapshot job) {
       return 2 * job.spec().shortLeaseMillis();
     }
 
@@ -204,7 +204,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      * Returns whether unfinished items remain although all live workers are idle. The leases of
      * dead workers expire within {@link #toleranceMillis}.
      */
-    private static boolean idle(JobSummary job) {
+    private static boolean idle(JobSnapshot job) {
       return job.total() > job.done() + job.failed()
           && !job.ended()
           && !job.view().suspended()

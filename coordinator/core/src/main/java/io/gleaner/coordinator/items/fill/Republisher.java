@@ -5,7 +5,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -82,7 +82,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
    * were. They are not in the input, so they are read from the ledger.
    */
   long publishFound(BitSet settled) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     long count = 0;
     if (job.total() <= job.mark()) {
       return count;
@@ -107,7 +107,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
 
   /** Says why an ended Job with this many live workers cannot be reopened yet. */
   public static String whyBusy(JobSession session, int workers) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (workers == 0) {
       return "Job %s has ended, but its Redis has only just started, and waits for workers to reconnect. Try again in %s s."
           .formatted(session.job(), job.spec().shortLeaseMillis() / 1000);

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.queue.FullQueuePolicy;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * stops consuming. The filler must then make room itself, so that it can finish and seal the Job.
  */
 final class FillingPolicy implements FullQueuePolicy {
-  private final Supplier<JobSummary> job;
+  private final Supplier<JobSnapshot> job;
   private final StopToken stopToken;
 
   /** The Job's counters when its workers were first seen waiting; empty while they are not. */
@@ -22,7 +22,7 @@ final class FillingPolicy implements FullQueuePolicy {
 
   private long waitingSince;
 
-  FillingPolicy(Supplier<JobSummary> job, StopToken stopToken) {
+  FillingPolicy(Supplier<JobSnapshot> job, StopToken stopToken) {
     this.job = job;
     this.stopToken = stopToken;
   }
@@ -30,7 +30,7 @@ final class FillingPolicy implements FullQueuePolicy {
   @Override
   public Action onRefusal() {
     stopToken.goOnOrThrow(Duration.ZERO);
-    JobSummary seen = job.get();
+    JobSnapshot seen = job.get();
     List<Long> current =
         holdsLeasesButRunsNothing(seen)
             ? List.of(seen.done(), seen.failed(), seen.retries(), seen.leased())
@@ -44,7 +44,7 @@ final class FillingPolicy implements FullQueuePolicy {
     return deadlocked ? Action.MAKE_ROOM : Action.WAIT;
   }
 
-  private static boolean holdsLeasesButRunsNothing(JobSummary job) {
+  private static boolean holdsLeasesButRunsNothing(JobSnapshot job) {
     List<RegisteredWorker> live = job.workers().stream().filter(job::isLive).toList();
     return job.total() < 0
         && !job.ended()

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.job.session;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import java.util.BitSet;
 import java.util.Collection;
@@ -52,7 +52,7 @@ public record ItemStates(Map<ItemState, BitSet> items, boolean tooLate) {
 
   /** Returns the error for a position beyond the end of the list. */
   public static GleanerException noSuchItem(JobSession session, long position) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     String known = job.total() < 0 ? "only %s have been read so far." : "it has %s.";
     return GleanerException.configuration(
         ("Job %s has no item %s: " + known + " Nothing was cancelled.")

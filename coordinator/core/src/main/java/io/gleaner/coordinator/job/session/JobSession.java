@@ -12,7 +12,7 @@ import io.gleaner.ledger.BlockedFiller;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.DeadLetterPage;
 import io.gleaner.ledger.Installation;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerReading;
@@ -144,7 +144,7 @@ public final class JobSession implements AutoCloseable {
         calls
             .read(LedgerReading::summary)
             .filter(found -> found.uid().equals(uid))
-            .map(JobSummary::spec)
+            .map(JobSnapshot::spec)
             .orElse(asked);
     LedgerReply reply = openDurably(calls, uid, spec);
     while (reply instanceof LedgerReply.Taken changed
@@ -186,12 +186,12 @@ public final class JobSession implements AutoCloseable {
    * Returns a session for a Job that has been read, on a ledger that already names its uid. It has
    * the digest of the input only once it leads the Job.
    */
-  public static JobSession of(LedgerCalls calls, JobSummary job, String holder) {
+  public static JobSession of(LedgerCalls calls, JobSnapshot job, String holder) {
     return of(calls, new JobName(job.job()), job.spec(), opened(job), holder);
   }
 
   /** Returns what the ledger would reply to the opening of a Job, except for the digest. */
-  public static LedgerReply.Opened opened(JobSummary job) {
+  public static LedgerReply.Opened opened(JobSnapshot job) {
     return new LedgerReply.Opened(
         job.uid(), job.generation(), /* created= */ false, job.mark(), "", job.total(), job.view());
   }
@@ -215,7 +215,7 @@ public final class JobSession implements AutoCloseable {
 
   /** Opens a session for an existing Job, or throws a configuration error if there is none. */
   public static JobSession attach(LedgerCalls calls, JobName job, String holder) {
-    JobSummary found = calls.read(LedgerReading::summary).orElse(null);
+    JobSnapshot found = calls.read(LedgerReading::summary).orElse(null);
     if (found == null) {
       throw GleanerException.configuration(
           "There is no job %s in this ledger: check its name and the ledger's address."
@@ -382,7 +382,7 @@ public final class JobSession implements AutoCloseable {
   }
 
   /** Returns a summary, or reads a new one if this session's retractions may have outdated it. */
-  public JobSummary afterRetractions(JobSummary earlier) {
+  public JobSnapshot afterRetractions(JobSnapshot earlier) {
     return hasRetracted ? summary() : earlier;
   }
 
@@ -574,18 +574,18 @@ public final class JobSession implements AutoCloseable {
     return known;
   }
 
-  private MessagePositions readPositions(JobSummary seen) {
+  private MessagePositions readPositions(JobSnapshot seen) {
     return calls.streams(streams -> MessagePositions.read(streams, seen));
   }
 
   /** Returns the round of messages that follows this Job, if one has begun. */
   public Optional<LaterRound> laterRound() {
-    JobSummary seen = summary();
+    JobSnapshot seen = summary();
     return calls.streams(streams -> LaterRound.read(streams, seen));
   }
 
   /** Returns a state of this Job as users see it, with any round of messages that follows it. */
-  public JobSummary withLaterRound(JobSummary seen) {
+  public JobSnapshot withLaterRound(JobSnapshot seen) {
     return LaterRound.mayFollow(seen)
         ? calls.streams(streams -> LaterRound.include(streams, seen))
         : seen;
@@ -607,7 +607,7 @@ public final class JobSession implements AutoCloseable {
    * Returns the Job's current state and counters. Throws a permanent error if the Job was deleted
    * or replaced.
    */
-  public JobSummary summary() {
+  public JobSnapshot summary() {
     return read(LedgerReading::summary)
         .filter(found -> found.uid().equals(uid()))
         .orElseThrow(() -> gone(job));
@@ -640,7 +640,7 @@ public final class JobSession implements AutoCloseable {
   }
 
   /** Returns whether another process was the Job's leader when this summary was read. */
-  public boolean isLedByAnother(JobSummary seen) {
+  public boolean isLedByAnother(JobSnapshot seen) {
     return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);
   }
 

@@ -10,7 +10,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
@@ -44,7 +44,7 @@ public final class LedgerCalls implements AutoCloseable {
   private final AtomicLong breaks = new AtomicLong();
   private final DiscardReport discards = new DiscardReport();
   private volatile boolean alone;
-  private volatile Predicate<JobSummary> noWorkerSurvives = job -> true;
+  private volatile Predicate<JobSnapshot> noWorkerSurvives = job -> true;
   private volatile boolean closed;
 
   /**
@@ -73,7 +73,7 @@ public final class LedgerCalls implements AutoCloseable {
   }
 
   /** Makes recovery respect the leases, unless the Job shows that all its workers have died. */
-  public LedgerCalls aloneOnlyIf(Predicate<JobSummary> allWorkersAreDead) {
+  public LedgerCalls aloneOnlyIf(Predicate<JobSnapshot> allWorkersAreDead) {
     noWorkerSurvives = allWorkersAreDead;
     return this;
   }

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.job.session;
 
 import io.gleaner.coordinator.job.policy.JobParameters;
 import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.OptionalLong;
@@ -52,7 +52,7 @@ public final class MessagePositions {
   }
 
   /** Reads the translation of a Job whose summary has been read before. */
-  public static CompletionStage<MessagePositions> read(ByteStreams streams, JobSummary job) {
+  public static CompletionStage<MessagePositions> read(ByteStreams streams, JobSnapshot job) {
     if (!JobParameters.takesMessages(job.spec())) {
       return CompletableFuture.completedFuture(NONE);
     }

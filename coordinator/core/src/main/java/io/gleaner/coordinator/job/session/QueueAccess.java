@@ -4,7 +4,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.FullQueuePolicy;
@@ -54,7 +54,7 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
     return to(servers, job, "", type, id, notices);
   }
 
-  /** Returns access to the queue that has a {@link JobSummary#queueSuffix}. */
+  /** Returns access to the queue that has a {@link JobSnapshot#queueSuffix}. */
   public static QueueAccess to(
       Endpoints servers, JobName job, String suffix, QueueType type, String id, Notices notices) {
     if (servers.brokerIsRedis()) {

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.Quantities;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +18,7 @@ public record RateChange(long stepMicros) {
   public static final long NO_STARTS_MICROS = TimeUnit.DAYS.toMicros(365);
 
   /** Returns whether a rule keeps the Job from starting items while the running ones finish. */
-  public static boolean isHalted(JobSummary job) {
+  public static boolean isHalted(JobSnapshot job) {
     return job.spec().stepMicros() == NO_STARTS_MICROS;
   }
 
@@ -33,7 +33,7 @@ public record RateChange(long stepMicros) {
 
   /** Stores the rate, or throws a permanent error if the Job will start no more items. */
   public void applyTo(JobSession session) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (job.ended() || isHalted(job)) {
       throw GleanerException.permanent(
           "Job %s %s, so its rate cannot be changed."

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.items.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -52,7 +52,7 @@ class BacklogSnapshotsTest {
     JobView view = new JobView(Phase.ACTIVE, "", false, false, 1);
     for (; now < end; now += 500) {
       snapshots.at(
-          new JobSummary(
+          new JobSnapshot(
               "job",
               "uid",
               1,

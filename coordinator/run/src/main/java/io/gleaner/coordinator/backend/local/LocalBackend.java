@@ -3,11 +3,11 @@ package io.gleaner.coordinator.backend.local;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.ProcessLauncher;
 import io.gleaner.coordinator.launch.ReconciledPool;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.StartedWorker;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.statefolder.StateEntry;
@@ -28,7 +28,7 @@ public record LocalBackend(
     Function<OpenJob, StartedWorker.Starter> program)
     implements WorkerBackend {
   @Override
-  public WorkerPool start(OpenJob job, WorkerListener listener) {
+  public WorkerPool start(OpenJob job, PoolListener listener) {
     Path command = job.files().keepCommand(description.command());
     ProcessLauncher launcher =
         new ProcessLauncher(

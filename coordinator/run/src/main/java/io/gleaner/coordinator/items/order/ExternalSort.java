@@ -49,7 +49,7 @@ final class ExternalSort implements AutoCloseable {
     if (run == null) {
       return null;
     }
-    WorkItem item = Records.readItem(run.reader);
+    WorkItem item = SortRecords.readItem(run.reader);
     advance(run);
     return item;
   }
@@ -58,8 +58,8 @@ final class ExternalSort implements AutoCloseable {
     Run run = new Run(scratch.channel(), scratch.length(), unsorted.size());
     unsorted.sort(Comparator.comparingDouble(each -> -each.weight()));
     for (Weighted each : unsorted) {
-      Records.writeWeight(scratch, each.weight());
-      Records.writeItem(scratch, each.item());
+      SortRecords.writeWeight(scratch, each.weight());
+      SortRecords.writeItem(scratch, each.item());
     }
     scratch.flush();
     unsorted.clear();
@@ -71,7 +71,7 @@ final class ExternalSort implements AutoCloseable {
   private void advance(Run run) throws IOException {
     if (run.remaining > 0) {
       run.remaining--;
-      run.weight = Records.readWeight(run.reader);
+      run.weight = SortRecords.readWeight(run.reader);
       runs.add(run);
     }
   }

@@ -124,14 +124,14 @@ public final class OrderFile implements ItemCursor {
           bad.add(e);
           continue;
         }
-        Records.writeWeight(file, weight);
+        SortRecords.writeWeight(file, weight);
         sort.add(item, weight);
         digest.add(item.body());
       }
       bad.throwIfAny();
       for (WorkItem item = sort.poll(); item != null; item = sort.poll()) {
         stop.goOnOrThrow(Duration.ZERO);
-        Records.writeItem(file, item);
+        SortRecords.writeItem(file, item);
       }
       file.overwrite(0, header(digest.mark(), weigher.readsSeconds()));
       return digest.mark();
@@ -165,7 +165,7 @@ public final class OrderFile implements ItemCursor {
   public double weight(long index) {
     try {
       weights.seek(weightOffset(index));
-      return Records.readWeight(weights);
+      return SortRecords.readWeight(weights);
     } catch (IOException e) {
       throw FileErrors.reading(path, e);
     }
@@ -174,7 +174,7 @@ public final class OrderFile implements ItemCursor {
   @Override
   public @Nullable WorkItem next() {
     try {
-      return itemsRead++ < input.items() ? Records.readItem(items) : null;
+      return itemsRead++ < input.items() ? SortRecords.readItem(items) : null;
     } catch (IOException e) {
       throw FileErrors.reading(path, e);
     }

@@ -5,7 +5,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.List;
 
 /**
@@ -45,7 +45,7 @@ public final class ChoiceNeededException extends GleanerException {
    * @param updates whether the run has {@code --update}, which a refresh replaces
    */
   public static String toRunAgain(
-      Remedy refresh, JobSummary job, boolean isNumbered, boolean updates, FrontEnd frontEnd) {
+      Remedy refresh, JobSnapshot job, boolean isNumbered, boolean updates, FrontEnd frontEnd) {
     if (job.spec().discardsResults()) {
       return frontEnd.word(Remedy.REDO_ALL);
     }

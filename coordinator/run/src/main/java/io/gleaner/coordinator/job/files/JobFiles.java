@@ -21,7 +21,7 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.platform.RawArguments;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemInputs;
@@ -241,7 +241,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /** Returns the counts of the whole list, given the ledger's state of this Job. */
-  public ListCounts counts(JobSummary job) {
+  public ListCounts counts(JobSnapshot job) {
     return ListCounts.of(job, OptionalLong.empty(), earlier().kept());
   }
 

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.disk.OwnPath;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.platform.ThisHost;
 import io.gleaner.statefolder.StateEntry;
@@ -38,7 +38,7 @@ public record LastProgress(
   private static final String FILE = StateEntry.PROGRESS.fileName();
 
   /** Describes a Job that this process runs. */
-  public static LastProgress of(JobSummary job, ListCounts counts) {
+  public static LastProgress of(JobSnapshot job, ListCounts counts) {
     return new LastProgress(
         figuresOf(job),
         counts,
@@ -48,7 +48,7 @@ public record LastProgress(
   }
 
   /** Returns the simple fields of {@code gleaner status -o json}, in their order. */
-  public static Map<String, @Nullable Object> figuresOf(JobSummary job) {
+  public static Map<String, @Nullable Object> figuresOf(JobSnapshot job) {
     Map<String, @Nullable Object> figures = new LinkedHashMap<>();
     figures.put("job", job.job());
     figures.put("uid", job.uid());

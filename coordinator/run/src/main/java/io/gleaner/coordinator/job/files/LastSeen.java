@@ -4,7 +4,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.StoredJob;
 import io.gleaner.statefolder.StateEntry;
@@ -26,7 +26,7 @@ public record LastSeen(String status, String done, long openedAt) {
   private static final LastSeen NEWER = new LastSeen("NewerVersion", "-", 0);
   private static final String FILE = StateEntry.LAST_SEEN.fileName();
 
-  public static LastSeen of(StateFolder folder, JobSummary job) {
+  public static LastSeen of(StateFolder folder, JobSnapshot job) {
     return of(Texts.status(job), new JobFiles(folder, job.uid()).counts(job), job.openedAt());
   }
 
@@ -59,7 +59,7 @@ public record LastSeen(String status, String done, long openedAt) {
 
   public static void write(StateFolder folder, JobSession session) {
     try {
-      JobSummary job = session.withLaterRound(session.summary());
+      JobSnapshot job = session.withLaterRound(session.summary());
       LastSeen seen = of(folder, job);
       String status = job.ended() ? seen.status : INTERRUPTED;
       new LastSeen(status, seen.done, seen.openedAt).write(folder);

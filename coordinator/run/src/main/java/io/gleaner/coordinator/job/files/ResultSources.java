@@ -5,7 +5,7 @@ import io.gleaner.coordinator.job.sources.SourceChange;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.job.sources.WorkSources;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.statefolder.Note;
 import io.gleaner.statefolder.StateEntry;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ResultSources {
    */
   public static void record(
       JobFiles files,
-      JobSummary job,
+      JobSnapshot job,
       WorkSources now,
       boolean hasResults,
       boolean accept,

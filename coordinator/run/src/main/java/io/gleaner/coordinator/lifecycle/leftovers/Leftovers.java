@@ -7,8 +7,8 @@ import io.gleaner.coordinator.launch.Leftover;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public record Leftovers(List<Leftover> all) {
   }
 
   /** Returns whether any of the workers may still be running an item. */
-  public boolean anyLive(JobSummary job) {
+  public boolean anyLive(JobSnapshot job) {
     return all.stream().anyMatch(left -> isLive(left, job));
   }
 
@@ -44,12 +44,12 @@ public record Leftovers(List<Leftover> all) {
   }
 
   /** Returns whether the ledger has missed the heartbeats of workers that hold extended leases. */
-  public static boolean areOverdue(Leftover left, JobSummary job) {
+  public static boolean areOverdue(Leftover left, JobSnapshot job) {
     return registered(left, job).anyMatch(worker -> worker.heldItems() > 0);
   }
 
   /** Forgets the workers whose leases have all ended, and returns the others. */
-  public Leftovers forgetExpired(JobSummary job) {
+  public Leftovers forgetExpired(JobSnapshot job) {
     without(left -> isLive(left, job)).all.forEach(Leftover::forget);
     return without(left -> !isLive(left, job));
   }
@@ -107,18 +107,18 @@ public record Leftovers(List<Leftover> all) {
     }
   }
 
-  private static String notStopped(Leftover left, GleanerException error, JobSummary job) {
+  private static String notStopped(Leftover left, GleanerException error, JobSnapshot job) {
     long millis = registered(left, job).mapToLong(it -> it.heldUntil() - job.now()).max().orElse(0);
     return "the workers %s could not be stopped (%s). They end with their leases%s."
         .formatted(
             left.place(), error.getMessage(), millis > 0 ? ", in " + Texts.about(millis) : "");
   }
 
-  private static boolean isLive(Leftover left, JobSummary job) {
+  private static boolean isLive(Leftover left, JobSnapshot job) {
     return registered(left, job).anyMatch(job::isLive);
   }
 
-  private static Stream<RegisteredWorker> registered(Leftover left, JobSummary job) {
+  private static Stream<RegisteredWorker> registered(Leftover left, JobSnapshot job) {
     return job.workers().stream().filter(it -> left.workers().contains(it.info().id()));
   }
 }

@@ -10,7 +10,7 @@ import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.process.CallerEnvironment;
@@ -54,7 +54,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
    * Returns whether it has been delivered.
    */
   public boolean tell(JobSession session) {
-    JobSummary end = session.durably(session::summary);
+    JobSnapshot end = session.durably(session::summary);
     if (end.told()) {
       return true;
     }
@@ -82,7 +82,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
 
   /** Returns the event as one line of JSON, with the field names of Gleaner's other JSON output. */
   private static byte[] event(
-      JobSummary end, MessagePositions positions, List<NumberedDeadLetter> failures) {
+      JobSnapshot end, MessagePositions positions, List<NumberedDeadLetter> failures) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("job", end.job()).put("uid", end.uid()).put("generation", end.generation());
     json.put("phase", end.view().phase().text());

@@ -16,7 +16,7 @@ import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import java.io.IOException;
@@ -142,7 +142,7 @@ final class InputGuard {
     if (replaced == null || replaced.read().isEmpty()) {
       return;
     }
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     boolean hasWholeList = owners.knowsWholeList();
     collect.run();
     InputIndex index = readLog();
@@ -163,7 +163,7 @@ final class InputGuard {
     }
   }
 
-  private boolean hasLoggedAllItems(JobSummary job) {
+  private boolean hasLoggedAllItems(JobSnapshot job) {
     if (job.total() < 0 || job.unfinished() > 0) {
       return false;
     }

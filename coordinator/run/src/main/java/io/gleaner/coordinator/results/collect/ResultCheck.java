@@ -5,7 +5,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.ResultPage;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -96,7 +96,7 @@ public final class ResultCheck {
 
   /** Finds the items whose results wait in the ledger, and returns whether any has an output. */
   private boolean findWaiting(BitSet wanted, BitSet waiting, boolean needsOutputs) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     if (!needsOutputs && job.resultsFrom() == 0 && wanted.cardinality() <= job.waitingResults()) {
       // No result has left the ledger, which spares reading them all.
       waiting.or(wanted);

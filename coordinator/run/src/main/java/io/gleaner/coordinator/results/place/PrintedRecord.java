@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.place;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 
 /**
  * The ledger's record of how many results the last finished run has printed. With it, an update
@@ -20,7 +20,7 @@ public final class PrintedRecord {
 
   /** Returns whether a run has finished, and the Job has gained no result since. */
   public static boolean coversAllResults(JobSession session) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     String note = session.readNote(STREAM);
     return note.equals(session.uid() + " " + (job.resultsFrom() + job.waitingResults()));
   }

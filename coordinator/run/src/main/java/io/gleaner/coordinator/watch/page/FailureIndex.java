@@ -10,7 +10,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class FailureIndex {
    *
    * @param from how many of them come before this part
    */
-  public record Page(int total, int from, List<FailedItem> items) {}
+  public record Page(int total, int from, List<FailureRow> items) {}
 
   /** The {@code text} is the item's name, and the beginning of the item if that differs. */
   private record Entry(long index, String text, FailureCause cause) {}
@@ -87,7 +87,7 @@ public final class FailureIndex {
   }
 
   /** Catches up with the Job until {@code enough} is requested, and returns what is known then. */
-  synchronized FailedItems update(JobSummary job, StopSignal enough) {
+  synchronized FailedItems update(JobSnapshot job, StopSignal enough) {
     boolean hasChanged = list(job);
     BitSet unread = (BitSet) listed.clone();
     unread.andNot(current);
@@ -117,7 +117,7 @@ public final class FailureIndex {
   }
 
   /** Lists the failed items if they may have changed, and returns whether any entry has gone. */
-  private boolean list(JobSummary job) {
+  private boolean list(JobSnapshot job) {
     List<Long> counts = List.of(job.generation(), job.failed(), job.done());
     boolean mayWait = job.failed() > CHEAP_TO_LIST && !job.ended() && !listingDue.requested();
     if (counts.equals(countsWhenListed) || mayWait) {
@@ -152,7 +152,7 @@ public final class FailureIndex {
 
   private Entry entry(NumberedDeadLetter numbered) {
     Bytes body = numbered.letter().body();
-    int length = FailedItem.MAX_NAME_LENGTH;
+    int length = FailureRow.MAX_NAME_LENGTH;
     String name = names.name(body, length);
     String beginning =
         OneLine.of(
@@ -170,11 +170,11 @@ public final class FailureIndex {
   public synchronized Page page(Choice choice, int from, int size) {
     List<Long> all = select(choice);
     int start = from < all.size() ? from : Math.max(0, all.size() - 1) / size * size;
-    List<FailedItem> items = new ArrayList<>();
+    List<FailureRow> items = new ArrayList<>();
     session.forEachDeadLetter(
         all.subList(start, Math.min(all.size(), start + size)),
         letter -> {
-          items.add(FailedItem.of(letter, positionOf(letter.index()), names));
+          items.add(FailureRow.of(letter, positionOf(letter.index()), names));
           Entry known = entries.get(letter.index());
           if (known != null && !known.equals(entry(letter))) {
             // Another process has retried this item between two updates, and perhaps others too.

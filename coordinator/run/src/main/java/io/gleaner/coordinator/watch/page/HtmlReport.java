@@ -13,7 +13,7 @@ import io.gleaner.coordinator.watch.statistics.Timeline.Block;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.PackagedFile;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class HtmlReport {
   }
 
   private static void figures(JobOverview picture, ObjectNode json) {
-    JobSummary job = picture.job();
+    JobSnapshot job = picture.job();
     ListCounts counts = picture.counts();
     json.put("job", job.job()).put("submitted", job.submission().isPresent());
     json.put("reason", Reasons.ofFailure(job.view().reason()));

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.watch.page;
 
 import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -24,7 +24,8 @@ public final class JobSpeed {
    *
    * @param standstill why the Job stands still, if it does
    */
-  public OptionalDouble update(long nowMillis, JobSummary job, Optional<Standstill> standstill) {
+  public OptionalDouble update(
+      long nowMillis, JobSnapshot job, Optional<StandstillReport> standstill) {
     boolean isHalted = job.ended() || job.view().suspended();
     // The pauses that a service asks for will go on, so they belong to the speed.
     boolean isStuck = standstill.filter(it -> it.cause() != Cause.PAUSED).isPresent();

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.standstill.Diagnosis;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.watch.itemlog.ItemLog;
@@ -20,7 +20,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.SubmittedInput;
 import java.io.IOException;
@@ -106,7 +106,7 @@ public final class OverviewReader {
   }
 
   private JobOverview look(StopSignal countedEnough) {
-    JobSummary job = session.summary();
+    JobSnapshot job = session.summary();
     standstills.observe(job);
     List<LeasedItem> leasedItems =
         job.leased() == 0
@@ -114,16 +114,16 @@ public final class OverviewReader {
             : session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
     FailedItems failed = failures.update(job, countedEnough);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    Optional<Standstill> standstill =
+    Optional<StandstillReport> standstill =
         job.view().isOver() ? Diagnosis.ofEnd(job) : standstills.current();
     OptionalDouble recentRate = speed.update(now, job, standstill);
     return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
         .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()))
-        .withStandstill(standstill.map(Standstill::message).orElse(""));
+        .withStandstill(standstill.map(StandstillReport::message).orElse(""));
   }
 
   /** Returns the parameters of a submitted Job as indented JSON, or an empty text. Thread-safe. */
-  public String parameters(JobSummary job) {
+  public String parameters(JobSnapshot job) {
     String known = parameters;
     if (known == null) {
       known =

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.page;
 
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.wording.Texts;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.List;
 
 /**
@@ -48,7 +48,7 @@ public interface PageSource {
   sealed interface Sight {}
 
   /** Returns the word for a Job's state, which is that of {@code gleaner status} or Finishing. */
-  static String statusOf(JobSummary job) {
+  static String statusOf(JobSnapshot job) {
     return job.view().draining() ? "Finishing" : Texts.status(job);
   }
 

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 
@@ -14,7 +14,7 @@ import io.gleaner.ledger.Phase;
  */
 public record JobFigures(
     String name, Phase phase, boolean cancelled, long total, long done, long failed, long endedAt) {
-  public static JobFigures of(JobSummary job) {
+  public static JobFigures of(JobSnapshot job) {
     return new JobFigures(
         job.job(),
         job.view().phase(),

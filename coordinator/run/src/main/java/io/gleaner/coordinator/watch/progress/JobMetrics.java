@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.WatchedJob;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.Phase;
 import io.gleaner.metrics.MetricFamily;
 import java.util.ArrayList;
@@ -32,13 +32,13 @@ public final class JobMetrics {
     waiting
         .keySet()
         .retainAll(jobs.stream().map(it -> it.summary().uid()).collect(Collectors.toSet()));
-    Map<String, JobSummary> byName = new HashMap<>();
+    Map<String, JobSnapshot> byName = new HashMap<>();
     Map<String, Cause> causes = new HashMap<>();
     for (WatchedJob job : jobs) {
       byName.put(job.summary().job(), job.summary());
       job.standstill().ifPresent(it -> causes.put(job.summary().job(), it.cause()));
     }
-    List<MetricFamily<JobSummary>> families = new ArrayList<>(families());
+    List<MetricFamily<JobSnapshot>> families = new ArrayList<>(families());
     families.add(standstill(causes));
     Map<String, JobFigures> figures = new HashMap<>();
     others.forEach(job -> figures.put(job.name(), job));
@@ -48,7 +48,7 @@ public final class JobMetrics {
   }
 
   private static List<MetricFamily<JobFigures>> familiesOfFigures(
-      Map<String, JobSummary> summaries) {
+      Map<String, JobSnapshot> summaries) {
     Map<String, ToDoubleFunction<JobFigures>> phases = new HashMap<>();
     for (Phase phase : Phase.values()) {
       phases.put(phase.text(), job -> job.phase() == phase ? 1 : 0);
@@ -80,15 +80,15 @@ public final class JobMetrics {
             JobFigures::failed));
   }
 
-  private static long openItems(JobFigures job, @Nullable JobSummary summary) {
+  private static long openItems(JobFigures job, @Nullable JobSnapshot summary) {
     if (summary != null) {
       return summary.waiting() + summary.running();
     }
     return job.phase().terminal() ? 0 : Math.max(0, job.total() - job.done() - job.failed());
   }
 
-  private static MetricFamily<JobSummary> standstill(Map<String, Cause> causes) {
-    Map<String, ToDoubleFunction<JobSummary>> values = new HashMap<>();
+  private static MetricFamily<JobSnapshot> standstill(Map<String, Cause> causes) {
+    Map<String, ToDoubleFunction<JobSnapshot>> values = new HashMap<>();
     for (Cause cause : Cause.values()) {
       values.put(cause.word(), job -> causes.get(job.job()) == cause ? 1 : 0);
     }
@@ -100,18 +100,18 @@ public final class JobMetrics {
   }
 
   /** Builds the metric families on demand, because most runs are never scraped. */
-  private List<MetricFamily<JobSummary>> families() {
+  private List<MetricFamily<JobSnapshot>> families() {
     return List.of(
         new MetricFamily<>(
             "gleaner_job_oldest_item_age_seconds",
             "How long the next item to start has been waiting.",
             job -> waiting.computeIfAbsent(job.uid(), first -> new WaitingTime()).seconds(job)),
         new MetricFamily<>(
-            "gleaner_job_items_running", "Items that workers run now.", JobSummary::running),
+            "gleaner_job_items_running", "Items that workers run now.", JobSnapshot::running),
         new MetricFamily<>(
             "gleaner_job_attempts_failed_total",
             "Attempts that failed, or were lost, and are followed by another.",
-            JobSummary::retries),
+            JobSnapshot::retries),
         new MetricFamily<>(
             "gleaner_job_workers",
             "Workers that have sent a heartbeat within the last lease.",
@@ -123,7 +123,7 @@ public final class JobMetrics {
         new MetricFamily<>(
             "gleaner_job_results_waiting_bytes",
             "Bytes of output waiting to be collected; workers pause above --max-waiting-results.",
-            JobSummary::waitingResultBytes));
+            JobSnapshot::waitingResultBytes));
   }
 
   /**
@@ -138,7 +138,7 @@ public final class JobMetrics {
 
     private long lookedAt;
 
-    double seconds(JobSummary job) {
+    double seconds(JobSnapshot job) {
       long since = lookedAt == 0 ? job.openedAt() : lookedAt;
       lookedAt = job.now();
       if (filled.isEmpty() || filled.lastKey() < job.filled()) {

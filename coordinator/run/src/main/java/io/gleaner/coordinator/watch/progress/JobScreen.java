@@ -8,7 +8,7 @@ import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.coordinator.wording.Texts;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.TerminalText;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class JobScreen {
   }
 
   private static String bar(JobOverview picture, int width) {
-    JobSummary job = picture.job();
+    JobSnapshot job = picture.job();
     ListCounts counts = picture.counts();
     String name = shortened(job.job(), Math.max(MIN_NAME_COLUMNS, width / 2)) + " ";
     if (counts.total().isEmpty()) {
@@ -128,7 +128,7 @@ public final class JobScreen {
   }
 
   private static String figures(JobOverview picture) {
-    JobSummary job = picture.job();
+    JobSnapshot job = picture.job();
     ListCounts counts = picture.counts();
     List<String> parts = new ArrayList<>();
     switch (job.view().phase()) {

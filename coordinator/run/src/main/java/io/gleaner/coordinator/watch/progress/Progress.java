@@ -5,7 +5,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.terminal.TerminalPrompt;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
 import io.gleaner.item.TerminalText;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -97,14 +97,14 @@ public final class Progress implements Screen {
    * Updates the display if it is due. Call this a few times a second, with the total once it is
    * known.
    */
-  public synchronized void update(JobSummary job, OptionalLong total) {
+  public synchronized void update(JobSnapshot job, OptionalLong total) {
     update(job, ListCounts.ofLedger(job, total));
   }
 
   /**
    * Updates the display with the counts of a whole list, of which the ledger may have only a part.
    */
-  public synchronized void update(JobSummary job, ListCounts counts) {
+  public synchronized void update(JobSnapshot job, ListCounts counts) {
     if (job.view().suspended()) {
       rate.restart();
     }
@@ -128,7 +128,7 @@ public final class Progress implements Screen {
    * Updates the display like the first overload, but shows how many items were {@code checked}
    * while a resumed run compares its input, or a new Job sorts it.
    */
-  public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {
+  public synchronized void update(JobSnapshot job, OptionalLong total, OptionalLong checked) {
     if (json || checked.isEmpty()) {
       update(job, total);
     } else {

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.wording.Texts;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ final class ProgressLine {
    * width.
    */
   static String format(
-      JobSummary job, ListCounts counts, OptionalDouble perSecond, int width, boolean bar) {
+      JobSnapshot job, ListCounts counts, OptionalDouble perSecond, int width, boolean bar) {
     OptionalLong total = counts.total();
     double rate = perSecond.orElse(0);
     List<Part> parts = new ArrayList<>();
@@ -65,7 +65,7 @@ final class ProgressLine {
     return fitted(parts, width);
   }
 
-  private static double secondsLeft(JobSummary job, long open, double rate) {
+  private static double secondsLeft(JobSnapshot job, long open, double rate) {
     if (job.estimatedMillis() >= 0 && open > 0) {
       return job.estimatedMillis() / 1000.0;
     }
@@ -73,7 +73,7 @@ final class ProgressLine {
   }
 
   /** Returns the progress as a JSON object. The total is null until it is known. */
-  static String json(JobSummary job, OptionalLong total, OptionalDouble perSecond) {
+  static String json(JobSnapshot job, OptionalLong total, OptionalDouble perSecond) {
     return String.format(
         Locale.US,
         "{\"total\":%s,\"filled\":%s,\"done\":%s,\"failed\":%s,\"running\":%s,\"perSecond\":%.3f}",

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.wording.Texts;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +13,7 @@ public final class RunSummary {
    * Returns a sentence with the Job's outcome and this run's speed. {@code endedBefore} items had
    * ended before the run began.
    */
-  public static String of(JobSummary end, long endedBefore, long durationMillis) {
+  public static String of(JobSnapshot end, long endedBefore, long durationMillis) {
     if (end.total() == 0) {
       return verdict(end) + ": the input was empty, there was nothing to do.";
     }
@@ -42,7 +42,7 @@ public final class RunSummary {
   }
 
   /** Returns the outcome in words, with the reason for a failure unless failed items explain it. */
-  private static String verdict(JobSummary job) {
+  private static String verdict(JobSnapshot job) {
     String reason = job.view().reason();
     return switch (job.view().phase()) {
       case ACTIVE -> "not finished";
@@ -51,7 +51,7 @@ public final class RunSummary {
     };
   }
 
-  private static String doneOfAll(JobSummary job) {
+  private static String doneOfAll(JobSnapshot job) {
     long done = job.doneOfList();
     long all = job.total() < 0 ? done : job.spec().keptItems() + job.total();
     String items = Texts.count(all, "item") + " done";

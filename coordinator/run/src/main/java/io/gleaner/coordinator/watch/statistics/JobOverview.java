@@ -5,7 +5,7 @@ import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.coordinator.watch.statistics.JobHistory.Course;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * @param standstill why the Job stands still, or an empty text
  */
 public record JobOverview(
-    JobSummary job,
+    JobSnapshot job,
     ListCounts counts,
     OptionalLong elapsed,
     OptionalDouble perSecond,
@@ -51,7 +51,7 @@ public record JobOverview(
    * @param history the statistics of the results so far, which may be empty
    */
   public static JobOverview of(
-      JobSummary job,
+      JobSnapshot job,
       OptionalLong total,
       List<LeasedItem> leasedItems,
       FailedItems failed,
@@ -128,7 +128,8 @@ public record JobOverview(
    * Returns the leader's estimate of the remaining time if it makes any. Otherwise the time follows
    * from the rate, unless only stragglers are left.
    */
-  private static OptionalLong left(JobSummary job, long open, long slow, OptionalDouble perSecond) {
+  private static OptionalLong left(
+      JobSnapshot job, long open, long slow, OptionalDouble perSecond) {
     if (job.ended()
         || job.view().suspended()
         || job.view().draining()

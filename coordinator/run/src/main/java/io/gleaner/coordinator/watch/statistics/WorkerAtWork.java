@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.statistics;
 
 import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.item.Chunk;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.Comparator;
@@ -43,7 +43,7 @@ public record WorkerAtWork(
     private static final long NOTICEABLE_MILLIS = 1_000;
 
     private static Running of(
-        LeasedItem held, WorkerInfo worker, JobSummary job, Spread durations) {
+        LeasedItem held, WorkerInfo worker, JobSnapshot job, Spread durations) {
       boolean chunk = Chunk.is(held.index());
       long millis = Math.max(0, job.now() - held.grantedAt());
       double times = chunk || durations.median() == 0 ? 0 : (double) millis / durations.median();
@@ -68,7 +68,7 @@ public record WorkerAtWork(
     }
   }
 
-  static List<WorkerAtWork> all(JobSummary job, List<LeasedItem> leasedItems, Spread durations) {
+  static List<WorkerAtWork> all(JobSnapshot job, List<LeasedItem> leasedItems, Spread durations) {
     Map<String, List<LeasedItem>> byWorker =
         leasedItems.stream()
             .sorted(Comparator.comparingLong(LeasedItem::grantedAt))

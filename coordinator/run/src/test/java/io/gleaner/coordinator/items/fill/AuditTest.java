@@ -16,7 +16,7 @@ import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
@@ -232,11 +232,11 @@ class AuditTest {
   }
 
   /** As {@code gleaner wait} does it. */
-  private JobSummary awaitEnd(StopToken stopToken) {
+  private JobSnapshot awaitEnd(StopToken stopToken) {
     return awaitEnd(stage.queue.admin(), stopToken);
   }
 
-  private JobSummary awaitEnd(QueueAdmin queue, StopToken stopToken) {
+  private JobSnapshot awaitEnd(QueueAdmin queue, StopToken stopToken) {
     LostItemsCheck lost = new LostItemsCheck(queue);
     return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, Notices.NONE)
         .pacedBy(stopToken)

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -108,12 +108,12 @@ class FillingPolicyTest {
     /** How many items each dead worker ran at its last heartbeat. */
     List<Integer> runningAtDead = List.of();
 
-    JobSummary summary() {
+    JobSnapshot summary() {
       List<RegisteredWorker> workers = new ArrayList<>();
       running.forEach(items -> workers.add(worker(items, now)));
       runningAtDead.forEach(items -> workers.add(worker(items, now - LEASE)));
       JobView view = new JobView(phase, "", false, false, 1);
-      return new JobSummary(
+      return new JobSnapshot(
           "job",
           "uid",
           1,

@@ -9,10 +9,10 @@ import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.coordinator.standstill.StandstillWatch;
-import io.gleaner.coordinator.watch.page.FailedItem;
 import io.gleaner.coordinator.watch.page.FailureIndex;
 import io.gleaner.coordinator.watch.page.FailureIndex.Matching;
 import io.gleaner.coordinator.watch.page.FailureIndex.OfCause;
+import io.gleaner.coordinator.watch.page.FailureRow;
 import io.gleaner.coordinator.watch.page.JobSpeed;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.FailedItems.Cause;
@@ -119,7 +119,7 @@ class OverviewReaderTest {
   }
 
   private static List<Long> numbers(FailureIndex.Page page) {
-    return page.items().stream().map(FailedItem::number).toList();
+    return page.items().stream().map(FailureRow::number).toList();
   }
 
   /** Registers the worker, and returns a reader of the Job. */

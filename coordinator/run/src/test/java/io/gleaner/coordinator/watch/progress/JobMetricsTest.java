@@ -3,11 +3,11 @@ package io.gleaner.coordinator.watch.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillReport;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.endpoint.Authority;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -57,7 +57,7 @@ class JobMetricsTest {
 
   @Test
   void onlyTheCauseOfAStandstillIsOne() {
-    Standstill standstill = new Standstill(Cause.NO_WORKER, "no worker is running.");
+    StandstillReport standstill = new StandstillReport(Cause.NO_WORKER, "no worker is running.");
     String text = metrics.text(List.of(new WatchedJob(job(1, 0, 0, 0), Optional.of(standstill))));
 
     assertThat(text.lines().filter(line -> line.startsWith("gleaner_job_standstill{")))
@@ -66,7 +66,7 @@ class JobMetricsTest {
         .containsExactly("gleaner_job_standstill{cause=\"NoWorker\",job_name=\"thumbs\"} 1.0");
   }
 
-  private String text(JobSummary job) {
+  private String text(JobSnapshot job) {
     return metrics.text(List.of(new WatchedJob(job, Optional.empty())));
   }
 
@@ -136,7 +136,7 @@ class JobMetricsTest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private String age(JobSummary job) {
+  private String age(JobSnapshot job) {
     String name = "gleaner_job_oldest_item_age_seconds{job_name=\"thumbs\"} ";
     return text(job)
         .lines()
@@ -147,13 +147,13 @@ class JobMetricsTest {
   }
 
   /** Opened at 0, with one worker that has two slots. */
-  private static JobSummary job(long filled, long done, long failed, long now) {
+  private static JobSnapshot job(long filled, long done, long failed, long now) {
     RegisteredWorker worker =
         new RegisteredWorker(
             new WorkerInfo("w", "h", 1, "working", done, 2, 2, Collections.emptySortedMap()),
             0,
             now);
-    return new JobSummary(
+    return new JobSnapshot(
         "thumbs",
         "u",
         1,

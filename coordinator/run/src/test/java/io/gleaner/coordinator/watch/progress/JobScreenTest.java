@@ -8,8 +8,8 @@ import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
 import io.gleaner.item.ItemNames;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.Phase;
@@ -101,8 +101,8 @@ class JobScreenTest {
         IntStream.range(0, running)
             .mapToObj(i -> new LeasedItem(i, "w" + i, 1, 57_000 + Math.min(i, 3) * 1_000, false))
             .toList();
-    JobSummary job =
-        new JobSummary(
+    JobSnapshot job =
+        new JobSnapshot(
             "thumbs",
             "u",
             1,

@@ -8,8 +8,8 @@ import io.gleaner.coordinator.results.output.OutputPlace;
 import io.gleaner.coordinator.results.output.OutputPlace.Shown;
 import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -60,20 +60,20 @@ class ProgressTest {
 
   @Test
   void whileFillingTheTotalIsNotKnown() {
-    JobSummary counts = job(1200, -1, 300, 0, 4, 0);
+    JobSnapshot counts = job(1200, -1, 300, 0, 4, 0);
     assertThat(line(counts, 12, 100)).isEqualTo("300 done of 1,200 so far, 4 running, 12.0/s");
   }
 
   @Test
   void aPauseThatAnExitCodeHasAskedForIsSaidInPlaceOfAForecast() {
-    JobSummary counts = job(10, 10, 3, 0, 0, 27_400);
+    JobSnapshot counts = job(10, 10, 3, 0, 0, 27_400);
     assertThat(line(counts, 12, 100)).endsWith("3 of 10 done (30 %), 0 running, paused for 28 s");
   }
 
   @Test
   void aResumedRunSaysThatItChecksItsInputUntilItIsThrough() {
     Progress progress = progress(true);
-    JobSummary job = sealed(5_000, 449, 0, 0);
+    JobSnapshot job = sealed(5_000, 449, 0, 0);
     progress.update(job, OptionalLong.of(5_000), OptionalLong.of(1_200));
     assertThat(screen.toString(UTF_8))
         .endsWith("checking that the input is the same as before: 1,200 of 5,000 items");
@@ -84,7 +84,7 @@ class ProgressTest {
 
   @Test
   void aResumedRunHasNotDoneMoreThanThereIs() {
-    JobSummary counts = job(17, -1, 18, 0, 0, 0);
+    JobSnapshot counts = job(17, -1, 18, 0, 0, 0);
     assertThat(line(counts, 0, 100)).isEqualTo("18 done of 18 so far, 0 running");
   }
 
@@ -126,7 +126,7 @@ class ProgressTest {
 
   @Test
   void noLineIsWiderThanTheScreenAndTheCountOutlivesTheRest() {
-    JobSummary counts = sealed(1_000_000, 123_456, 789, 16);
+    JobSnapshot counts = sealed(1_000_000, 123_456, 789, 16);
     for (int width = 0; width < 120; width++) {
       String line = line(counts, 1234.5, width);
       assertThat(line.length()).isLessThanOrEqualTo(width);
@@ -276,16 +276,16 @@ class ProgressTest {
     return screen.toString(UTF_8);
   }
 
-  private static JobSummary sealed(long total, long done, long failed, long running) {
+  private static JobSnapshot sealed(long total, long done, long failed, long running) {
     return job(total, total, done, failed, running, 0);
   }
 
-  private static JobSummary job(
+  private static JobSnapshot job(
       long mark, long total, long done, long failed, long running, long pausedMillis) {
     return job(mark, total, done, failed, running, pausedMillis, -1);
   }
 
-  private static JobSummary job(
+  private static JobSnapshot job(
       long mark,
       long total,
       long done,
@@ -295,7 +295,7 @@ class ProgressTest {
       long estimate) {
     WorkerInfo worker =
         new WorkerInfo("w", "h", 1, "running", 0, 99, 99, Collections.emptySortedMap());
-    return new JobSummary(
+    return new JobSnapshot(
         "pi",
         "u",
         1,
@@ -323,20 +323,20 @@ class ProgressTest {
         SoloWaiters.NONE);
   }
 
-  private static void update(Progress progress, JobSummary job) {
+  private static void update(Progress progress, JobSnapshot job) {
     progress.update(job, total(job));
   }
 
-  private static OptionalLong total(JobSummary job) {
+  private static OptionalLong total(JobSnapshot job) {
     return job.total() < 0 ? OptionalLong.empty() : OptionalLong.of(job.total());
   }
 
-  private static String line(JobSummary job, double rate, int width) {
+  private static String line(JobSnapshot job, double rate, int width) {
     return ProgressLine.format(
         job, ListCounts.ofLedger(job, total(job)), OptionalDouble.of(rate), width, true);
   }
 
-  private static String lineWithoutRate(JobSummary job) {
+  private static String lineWithoutRate(JobSnapshot job) {
     return ProgressLine.format(
         job, ListCounts.ofLedger(job, total(job)), OptionalDouble.empty(), 100, true);
   }

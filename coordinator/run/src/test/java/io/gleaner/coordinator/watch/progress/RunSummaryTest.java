@@ -3,7 +3,7 @@ package io.gleaner.coordinator.watch.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.wording.Texts;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
@@ -72,8 +72,8 @@ class RunSummaryTest {
     String reason = verdict.endsWith(")") ? "DeadlineExceeded" : "FailedItems";
     JobView view = new JobView(phase, reason, false, true, 1);
     LedgerSpec spec = Specs.of("{}");
-    JobSummary end =
-        new JobSummary(
+    JobSnapshot end =
+        new JobSnapshot(
             "x",
             "u",
             1,

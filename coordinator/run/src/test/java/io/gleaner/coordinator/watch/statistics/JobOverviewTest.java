@@ -10,8 +10,8 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.JobSnapshot;
+import io.gleaner.ledger.JobSnapshot.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerSpec;
@@ -165,8 +165,8 @@ class JobOverviewTest {
 
   private JobOverview picture(List<LeasedItem> leasedItems) {
     long done = history.spread().count();
-    JobSummary job =
-        new JobSummary(
+    JobSnapshot job =
+        new JobSnapshot(
             "thumbs",
             "uid",
             1,

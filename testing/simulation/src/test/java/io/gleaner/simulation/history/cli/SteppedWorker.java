@@ -7,7 +7,7 @@ import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryLedger;
@@ -28,7 +28,7 @@ record SteppedWorker(MemoryLedgerServer server, MemoryQueue queue, Setup setup, 
   List<Integer> work(int count, Set<Integer> failing) {
     List<Integer> ended = new ArrayList<>();
     try (MemoryLedger ledger = server.connect()) {
-      JobSummary job = ledger.summary().orElseThrow();
+      JobSnapshot job = ledger.summary().orElseThrow();
       var _ = send(ledger, new LedgerRequest.Open(job.uid(), job.spec()));
       Waiting.until(
           "the worker has ended " + count + " items",

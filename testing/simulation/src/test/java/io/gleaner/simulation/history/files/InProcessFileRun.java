@@ -29,7 +29,7 @@ import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.InputRule;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
           this, job, caller.env(), WorkSources.of(job, caller.env()), /* newCommand= */ false);
       var _ = run.start(this);
       try {
-        JobSummary end = run.runToEnd(this).job();
+        JobSnapshot end = run.runToEnd(this).job();
         if (!end.ended()) {
           return FileDriver.Outcome.KILLED;
         }

@@ -19,7 +19,7 @@ import io.gleaner.report.WorkerLine;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.worker.scratch.Mount;
+import io.gleaner.worker.scratch.MountLine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ public final class ContainerTrial {
     DaemonThreads.start("container-trial", () -> look(container, seen));
     String name = settings.get(JobSettings.CONTAINER);
     List<String> answer;
-    List<Mount> mounts;
+    List<MountLine> mounts;
     Bytes homes;
     try {
       answer =
@@ -129,7 +129,7 @@ public final class ContainerTrial {
                   new ProcessBuilder(container.line))
               .lines()
               .toList();
-      mounts = Mount.parseAll(KernelFiles.read(container.folder.resolve("mounts")));
+      mounts = MountLine.parseAll(KernelFiles.read(container.folder.resolve("mounts")));
       homes = Bytes.latin1(KernelFiles.read(container.folder.resolve("homes")));
     } finally {
       seen.complete(false);

@@ -2,7 +2,7 @@ package io.gleaner.worker.handler.container;
 
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.SingleQuotes;
-import io.gleaner.worker.scratch.Mount;
+import io.gleaner.worker.scratch.MountLine;
 import io.gleaner.worker.scratch.VisibleFiles;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -26,16 +26,16 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
       Pattern.compile("/|/(tmp|proc|sys)(/.*)?|/dev(?!/shm$)(/.*)?");
 
   /** Finds the folders among a trial container's mounts, except those that come from the host. */
-  static PrivateFolders among(List<Mount> mounts, Predicate<Path> isFromHost) {
+  static PrivateFolders among(List<MountLine> mounts, Predicate<Path> isFromHost) {
     return new PrivateFolders(
         mounts.stream()
             .filter(mount -> mount.isWritable() && mount.isDisposable())
-            .map(Mount::point)
+            .map(MountLine::point)
             .filter(point -> !NOT_FOR_RESULTS.matcher(point.toString()).matches())
             .filter(isFromHost.negate())
             .distinct()
             .toList(),
-        mounts.stream().map(Mount::point).collect(Collectors.toSet()));
+        mounts.stream().map(MountLine::point).collect(Collectors.toSet()));
   }
 
   /** Returns the folders of a container that has these paths of the host too. */

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Judges what each allocation can do for the groups of waiting items, at one tick. */
-record AllocationUse(List<SizeGroup> groups, WaitingTimes waiting, Planner.Situation run) {
+record AllocationUse(
+    List<SizeGroup> groups, WaitingTimes waiting, AllocationPlanner.Situation run) {
   private static final Comparator<AllocationView> CHEAPEST_LOSS =
       Comparator.comparing(AllocationView::isPending)
           .thenComparing(AllocationView::submittedAt)

@@ -13,7 +13,7 @@ import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.JobSettings;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.Set;
  * Plans batch jobs for items that differ in their needs. Each {@link SizeGroup} gets allocations of
  * its own, in sizes that the site admits. A {@link SharePlanner} decides which group is next.
  */
-public final class GroupPlanner implements Planner {
+public final class GroupPlanner implements AllocationPlanner {
   /** How long items wait for nodes that Slurm lists but does not offer. */
   public static final Duration OUTAGE_PATIENCE = Duration.ofMinutes(30);
 
@@ -163,7 +163,7 @@ public final class GroupPlanner implements Planner {
    * Returns true if the messages of dead letters may keep the rest of the input out of the queue.
    * Only a worker removes them.
    */
-  private boolean mayBeClogged(JobSummary job) {
+  private boolean mayBeClogged(JobSnapshot job) {
     return groups.isEmpty()
         && job.total() < 0
         && job.failed() > 0
@@ -171,7 +171,7 @@ public final class GroupPlanner implements Planner {
   }
 
   /** Returns a number that grows whenever an item is published or fails. */
-  private static long queueChanges(JobSummary job) {
+  private static long queueChanges(JobSnapshot job) {
     return job.filled() + job.failed();
   }
 
@@ -182,9 +182,9 @@ public final class GroupPlanner implements Planner {
         .map(range -> new WorkerPlan(range, shape(group, Math.min(items, range.size()))));
   }
 
-  private int mostItems(SizeGroup group, long share, Demand demand) {
+  private int mostItems(SizeGroup group, long share, SlotSupply demand) {
     long wanted =
-        demand.workerSlots() == Demand.ANY_SIZE
+        demand.workerSlots() == SlotSupply.ANY_SIZE
             ? Math.min(share, sizes.forItem(group.average()).maxSlots(demand.parallelism()))
             : Math.min(group.count(), demand.workerSlots());
     int items =
@@ -206,7 +206,7 @@ public final class GroupPlanner implements Planner {
   }
 
   private static boolean knowsAllItems(Situation run) {
-    JobSummary job = run.job();
+    JobSnapshot job = run.job();
     return job.total() >= 0 && run.backlog().items() >= job.total() - job.done() - job.failed();
   }
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * worker, which has all its resources and a share of the slots. If the slots are too few for that,
  * a worker gives way when an item fits only on a node without one.
  */
-public final class NodePlanner implements Planner {
+public final class NodePlanner implements AllocationPlanner {
   private final UsableNodes nodes;
   private final Supplier<List<Resources>> freeNodes;
   private final Resources item;
@@ -42,7 +42,7 @@ public final class NodePlanner implements Planner {
 
   @Override
   public void observe(Situation run) {
-    if (run.demand().slots() > slots && run.demand().workerSlots() == Demand.ANY_SIZE) {
+    if (run.demand().slots() > slots && run.demand().workerSlots() == SlotSupply.ANY_SIZE) {
       int share = run.demand().slots() / Math.max(1, nodes.names().size());
       run.staying()
           .filter(it -> it.range().size() < Math.min(share, it.plan().items()))

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Plans the workers of a Job whose items all have the same needs. */
-public final class UniformPlanner implements Planner {
+public final class UniformPlanner implements AllocationPlanner {
   private final Scheduler scheduler;
   private final SizeCap cap;
   private final WaitingTimes waiting = new WaitingTimes();

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -31,7 +31,7 @@ final class EndReports {
   private final Scheduler scheduler;
   private final RunSetup setup;
   private final SubmissionPace pace;
-  private final WorkerListener listener;
+  private final PoolListener listener;
 
   /** The workers whose end was reported but not yet settled, and whether each has failed. */
   private final Map<String, Boolean> unsettled = new HashMap<>();
@@ -43,7 +43,7 @@ final class EndReports {
 
   private Instant caughtUpAt = Instant.MIN;
 
-  EndReports(Scheduler scheduler, RunSetup setup, SubmissionPace pace, WorkerListener listener) {
+  EndReports(Scheduler scheduler, RunSetup setup, SubmissionPace pace, PoolListener listener) {
     this.scheduler = scheduler;
     this.setup = setup;
     this.pace = pace;
@@ -51,7 +51,7 @@ final class EndReports {
   }
 
   /** Takes note of how far an allocation has got. */
-  void observe(Allocation allocation) {
+  void observe(SlurmAllocation allocation) {
     if (allocation.report.hasStarted()) {
       usedNodes.add(allocation.report.node());
     }
@@ -76,7 +76,7 @@ final class EndReports {
    * Returns the error that ends the run if no worker has ever reached it and this one cannot
    * either. The script cannot tell a firewall from a run that is away, so it would go on trying.
    */
-  Optional<GleanerException> checkConnection(Allocation allocation, Instant now) {
+  Optional<GleanerException> checkConnection(SlurmAllocation allocation, Instant now) {
     Instant since = allocation.unreachableSince;
     // A network file system may show a node the new run's address only after a minute.
     Duration patience = allocation.adopted ? RunSetup.ORPHAN_TIMEOUT : PROBE_TIME;
@@ -91,7 +91,7 @@ final class EndReports {
   }
 
   /** Reports an end, and returns the error with which the run must end because of it, if any. */
-  Optional<GleanerException> report(Allocation allocation, AllocationEnd end, Instant now) {
+  Optional<GleanerException> report(SlurmAllocation allocation, AllocationEnd end, Instant now) {
     observe(allocation);
     boolean needed = allocation.stopAt == null;
     if (end instanceof AllocationEnd.NotConnected && now.isBefore(caughtUpAt)) {
@@ -112,7 +112,7 @@ final class EndReports {
   }
 
   private void killed(
-      Allocation allocation, AllocationEnd.Killed end, boolean needed, Instant now) {
+      SlurmAllocation allocation, AllocationEnd.Killed end, boolean needed, Instant now) {
     listener.gone(allocation.worker, EXCUSE);
     if (needed) {
       tell(
@@ -125,7 +125,7 @@ final class EndReports {
     }
   }
 
-  private Optional<GleanerException> exited(Allocation allocation, int code, boolean needed) {
+  private Optional<GleanerException> exited(SlurmAllocation allocation, int code, boolean needed) {
     boolean misconfigured = code == ExitCode.USAGE.code();
     boolean stopped = code == ExitCode.STOPPED.code();
     boolean well =
@@ -153,12 +153,12 @@ final class EndReports {
   }
 
   /** Returns whether a worker has ended because it could not prepare its node. */
-  boolean isUnprepared(Allocation allocation, AllocationEnd end) {
+  boolean isUnprepared(SlurmAllocation allocation, AllocationEnd end) {
     return end.equals(new AllocationEnd.Exited(ExitCode.USAGE.code()))
         && causeOf(allocation) == ExitCause.UNPREPARED;
   }
 
-  private ExitCause causeOf(Allocation allocation) {
+  private ExitCause causeOf(SlurmAllocation allocation) {
     return WorkerLine.causeIn(setup.folder().exitMessage(allocation.worker));
   }
 
@@ -180,7 +180,7 @@ final class EndReports {
                 .formatted(String.join(", ", unpreparedNodes)));
   }
 
-  private void explainStop(Allocation allocation) {
+  private void explainStop(SlurmAllocation allocation) {
     if (allocation.report.signalled()) {
       tell(
           "%s was preempted or cancelled. Its items go back to the queue."
@@ -192,7 +192,7 @@ final class EndReports {
     }
   }
 
-  private void lost(Allocation allocation, AllocationEnd.Lost lost, boolean needed) {
+  private void lost(SlurmAllocation allocation, AllocationEnd.Lost lost, boolean needed) {
     if (needed) {
       giveUpFixedNode(allocation);
     }
@@ -204,14 +204,14 @@ final class EndReports {
   }
 
   /** Inside an allocation, a node that has failed or run out of time does not come back. */
-  private void giveUpFixedNode(Allocation allocation) {
+  private void giveUpFixedNode(SlurmAllocation allocation) {
     if (!scheduler.isElastic()) {
       scheduler.avoid(allocation.report.node());
     }
   }
 
   private Optional<GleanerException> notStarted(
-      Allocation allocation, AllocationEnd.NotStarted end, Instant now) {
+      SlurmAllocation allocation, AllocationEnd.NotStarted end, Instant now) {
     String what =
         "%s is %s, and did not start its worker.".formatted(allocation.describe(), end.state());
     // While the run was away, Slurm may have forgotten that the job was cancelled.
@@ -226,7 +226,7 @@ final class EndReports {
     return Optional.empty();
   }
 
-  private Optional<GleanerException> notConnected(Allocation allocation, Instant now) {
+  private Optional<GleanerException> notConnected(SlurmAllocation allocation, Instant now) {
     String what = allocation.describe() + " " + setup.connectionProblem(allocation.report);
     if (!anyConnected) {
       return refusal(what + " " + setup.adviceOnConnecting());

@@ -3,8 +3,8 @@ package io.gleaner.coordinator.backend.slurm.pool;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.batch.SlurmJob;
-import io.gleaner.coordinator.launch.WorkerListener;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.coordinator.launch.PoolListener;
+import io.gleaner.ledger.JobSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class LostWorkers {
   private final Map<String, DeathCheck.Trace> traces = new HashMap<>();
   private final RunFolder folder;
-  private final WorkerListener listener;
+  private final PoolListener listener;
 
-  LostWorkers(RunFolder folder, WorkerListener listener) {
+  LostWorkers(RunFolder folder, PoolListener listener) {
     this.folder = folder;
     this.listener = listener;
   }
@@ -31,7 +31,7 @@ final class LostWorkers {
   }
 
   /** Forgets the workers whose leases have ended. */
-  void observe(JobSummary job) {
+  void observe(JobSnapshot job) {
     traces
         .keySet()
         .removeIf(id ->

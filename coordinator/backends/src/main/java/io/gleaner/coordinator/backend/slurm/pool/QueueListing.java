@@ -24,13 +24,13 @@ record QueueListing(List<SlurmJob> jobs, Set<String> dead) {
   static QueueListing read(
       Scheduler scheduler,
       RunFolder folder,
-      List<Allocation> allocations,
+      List<SlurmAllocation> allocations,
       Map<String, DeathCheck.Trace> lost) {
     List<SlurmJob> jobs = scheduler.list();
     Map<String, SlurmJob> byId = new HashMap<>();
     jobs.forEach(job -> byId.put(job.id(), job));
     Map<String, DeathCheck.Trace> traces = new HashMap<>(lost);
-    for (Allocation each : allocations) {
+    for (SlurmAllocation each : allocations) {
       SlurmJob job = byId.get(each.id);
       if (job == null || job.hasEnded()) {
         ScriptReport report = folder.report(each.worker);

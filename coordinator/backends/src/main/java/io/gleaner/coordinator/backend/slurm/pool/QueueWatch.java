@@ -38,12 +38,12 @@ final class QueueWatch {
    * Returns true if it is time to ask. The interval is short after something has happened that only
    * Slurm can explain, and doubles from then on.
    */
-  boolean isDue(List<Allocation> allocations, LostWorkers lost, Instant now) {
+  boolean isDue(List<SlurmAllocation> allocations, LostWorkers lost, Instant now) {
     return (!lost.traces().isEmpty() && hasPassed(askedAt, LONGEST_INTERVAL, now))
         || allocations.stream().anyMatch(allocation -> isDue(allocation, now));
   }
 
-  private boolean isDue(Allocation allocation, Instant now) {
+  private boolean isDue(SlurmAllocation allocation, Instant now) {
     return (hasPassed(askedAt, LONGEST_INTERVAL, now)
             && hasPassed(allocation.submittedAt, LONGEST_INTERVAL, now))
         || Stream.of(allocation.uncertainSince, allocation.silentSince)
@@ -90,7 +90,7 @@ final class QueueWatch {
    * Takes note of what Slurm says about an allocation that has not ended. It can never start if
    * Slurm says so twice, or if it keeps exceeding the user's own limit all by itself.
    */
-  void update(Allocation allocation, SlurmJob job, Instant now) {
+  void update(SlurmAllocation allocation, SlurmJob job, Instant now) {
     boolean repeated = allocation.listed != null && allocation.listed.reason().equals(job.reason());
     if (job.isSuspended() && !allocation.wasSuspended) {
       // A cluster that slices time suspends a job again and again.
@@ -118,12 +118,12 @@ final class QueueWatch {
   }
 
   /** Returns a sentence that says why the run is stuck, if none of its allocations can start. */
-  static Optional<String> deadlock(List<Allocation> allocations) {
+  static Optional<String> deadlock(List<SlurmAllocation> allocations) {
     if (allocations.isEmpty()
         || !allocations.stream().allMatch(it -> it.canNeverStart && it.stopAt == null)) {
       return Optional.empty();
     }
-    Allocation first = allocations.get(0);
+    SlurmAllocation first = allocations.get(0);
     SlurmJob job = Objects.requireNonNull(first.listed);
     return Optional.of(
         "%s can never start in partition %s. Slurm's reason is: %s. Change the options for sbatch, or what an item needs."

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.batch.SlurmCommands;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.statefolder.StateEntry;
 import io.gleaner.statefolder.StateFolder;
@@ -133,7 +133,7 @@ public final class Requeue {
    *
    * @param workContinues whether items have kept running elsewhere since the previous batch job
    */
-  NoWorkersLeftException decide(JobSummary job, boolean workContinues, StateFolder state) {
+  NoWorkersLeftException decide(JobSnapshot job, boolean workContinues, StateFolder state) {
     String progress = "%s %s %s:".formatted(id, job.done() + job.failed(), job.continuations());
     int idleRounds = 0;
     if (!workContinues) {

@@ -11,7 +11,7 @@ import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.gateway.TlsGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerOrder;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.settings.HandlerSettings;
@@ -110,8 +110,8 @@ public final class RunSetup {
   }
 
   /** Returns the allocations that an earlier run has left in the folder. */
-  List<Allocation> adopt(WorkerListener listener, Instant now) {
-    List<Allocation> adopted = new ArrayList<>();
+  List<SlurmAllocation> adopt(PoolListener listener, Instant now) {
+    List<SlurmAllocation> adopted = new ArrayList<>();
     for (String id : folder.workers()) {
       Optional<WorkerRequest> request = folder.requestOf(id);
       Optional<String> slurmJob = folder.jobOf(id);
@@ -120,8 +120,8 @@ public final class RunSetup {
         folder.removeWorker(id);
         continue;
       }
-      Allocation allocation =
-          new Allocation(id, slurmJob.get(), request.get().plan(), follow(id, listener), now);
+      SlurmAllocation allocation =
+          new SlurmAllocation(id, slurmJob.get(), request.get().plan(), follow(id, listener), now);
       allocation.adopted = true;
       if (allocation.log.hasUnread()) {
         listener.line("", "Slurm job %s wrote this while it had no run:".formatted(allocation.id));
@@ -166,7 +166,7 @@ public final class RunSetup {
   }
 
   /** Returns a follower that reports a worker's output, and keeps it with the Job's other logs. */
-  LogFollower follow(String id, WorkerListener listener) {
+  LogFollower follow(String id, PoolListener listener) {
     return new LogFollower(
         folder.log(id), logs.resolve(id + ".log"), line -> listener.line(id, line));
   }

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.AllocationView;
-import io.gleaner.coordinator.backend.slurm.plan.Demand;
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
+import io.gleaner.coordinator.backend.slurm.plan.SlotSupply;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
@@ -12,13 +12,13 @@ import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -77,23 +77,23 @@ public final class SlurmPool implements WorkerPool {
   private final Scheduler scheduler;
   private final RunSetup setup;
   private final Limits limits;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final Executor background;
   private final SubmissionPace pace;
-  private final Planner planner;
+  private final AllocationPlanner planner;
   private final QueueWatch queue;
   private final EndReports ends;
   private final LostWorkers lost;
 
   /** The allocations that have not ended. {@link #killAll} reads them from any thread. */
-  private final List<Allocation> allocations = new CopyOnWriteArrayList<>();
+  private final List<SlurmAllocation> allocations = new CopyOnWriteArrayList<>();
 
   /** The Slurm jobs that have been or are being dealt with, so that none is taken for a stray. */
   private final Set<String> known = new HashSet<>();
 
   private final Set<String> strays = new HashSet<>();
   private final Set<String> leftOut = new HashSet<>();
-  private Demand demand;
+  private SlotSupply demand;
   private Backlog backlog = Backlog.EMPTY;
   private @Nullable Future<Consumer<Instant>> call;
   private @Nullable GleanerException fatal;
@@ -114,11 +114,11 @@ public final class SlurmPool implements WorkerPool {
 
   public SlurmPool(
       Scheduler scheduler,
-      Planner planner,
+      AllocationPlanner planner,
       RunSetup setup,
-      Demand demand,
+      SlotSupply demand,
       Limits limits,
-      WorkerListener listener,
+      PoolListener listener,
       Executor background) {
     this.background = background;
     this.scheduler = scheduler;
@@ -150,25 +150,26 @@ public final class SlurmPool implements WorkerPool {
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     catchUp(now);
     finished = job.view().isOver();
-    Map<String, JobSummary.RegisteredWorker> records = new HashMap<>();
+    Map<String, JobSnapshot.RegisteredWorker> records = new HashMap<>();
     job.workers().forEach(record -> records.put(record.info().id(), record));
-    for (Allocation each : allocations) {
+    for (SlurmAllocation each : allocations) {
       each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
       ends.observe(each);
     }
     lost.observe(job);
-    Planner.Situation run =
-        new Planner.Situation(job, backlog, demand, Collections.unmodifiableList(allocations), now);
+    AllocationPlanner.Situation run =
+        new AllocationPlanner.Situation(
+            job, backlog, demand, Collections.unmodifiableList(allocations), now);
     planner.observe(run);
     boolean wanted =
         fatal == null && !job.ended() && !job.view().suspended() && !job.view().draining();
     if (wanted) {
       planner.surplus(run).ifPresent(surplus -> retire(surplus, now));
     } else {
-      for (Allocation each : allocations) {
+      for (SlurmAllocation each : allocations) {
         if (fatal != null || each.isPending()) {
           each.stopBy(now);
         } else if (finished || job.view().suspended()) {
@@ -206,7 +207,7 @@ public final class SlurmPool implements WorkerPool {
     }
   }
 
-  private NoWorkersLeftException outOfTime(JobSummary job) {
+  private NoWorkersLeftException outOfTime(JobSnapshot job) {
     Requeue requeue = limits.requeue();
     boolean workContinues = allocations.stream().anyMatch(it -> it.adopted && it.runsItems());
     return requeue != null
@@ -252,7 +253,7 @@ public final class SlurmPool implements WorkerPool {
     return READ_INTERVAL_PER_ALLOCATION.multipliedBy(allocations.size());
   }
 
-  private void readFiles(Allocation allocation, Instant now) {
+  private void readFiles(SlurmAllocation allocation, Instant now) {
     ScriptReport before = allocation.report;
     ScriptReport report = setup.folder().report(allocation.worker);
     allocation.report = report.hasStarted() ? report : before;
@@ -278,14 +279,15 @@ public final class SlurmPool implements WorkerPool {
   }
 
   private void abandonUnresponsive(Instant now) {
-    List<Allocation> overdue = allocations.stream().filter(it -> isUnresponsive(it, now)).toList();
+    List<SlurmAllocation> overdue =
+        allocations.stream().filter(it -> isUnresponsive(it, now)).toList();
     if (!overdue.isEmpty()) {
       scheduler.cancel(ids(overdue));
       overdue.forEach(each -> ended(each, new AllocationEnd.Lost("not responding", true), now));
     }
   }
 
-  private boolean isUnresponsive(Allocation allocation, Instant now) {
+  private boolean isUnresponsive(SlurmAllocation allocation, Instant now) {
     Duration stopTime =
         finished || allocation.isOutOfReach() ? Duration.ZERO : limits.maxStopTime();
     return allocation.declaredDead
@@ -299,7 +301,7 @@ public final class SlurmPool implements WorkerPool {
 
   /** Asks Slurm to stop what is due to be stopped. Returns false if there is nothing. */
   private boolean sendStops(Instant now) {
-    List<Allocation> due =
+    List<SlurmAllocation> due =
         allocations.stream()
             .filter(it -> it.stopSentAt == null && it.stopAt != null && !now.isBefore(it.stopAt))
             .toList();
@@ -322,7 +324,7 @@ public final class SlurmPool implements WorkerPool {
       return false;
     }
     mustExclude = false;
-    List<String> pending = ids(allocations.stream().filter(Allocation::isPending).toList());
+    List<String> pending = ids(allocations.stream().filter(SlurmAllocation::isPending).toList());
     inBackground(() -> {
       scheduler.keepOffAvoidedNodes(pending);
       return time -> {};
@@ -330,7 +332,7 @@ public final class SlurmPool implements WorkerPool {
     return true;
   }
 
-  private void stopSent(Allocation allocation, Instant now) {
+  private void stopSent(SlurmAllocation allocation, Instant now) {
     allocation.stopSentAt = now;
     // Only Slurm can confirm that a pending job is gone.
     mustList |= allocation.isPending() && allocations.contains(allocation);
@@ -367,8 +369,8 @@ public final class SlurmPool implements WorkerPool {
       }
     }
     listing.dead().forEach(lost::confirmDead);
-    List<Allocation> before = List.copyOf(allocations);
-    for (Allocation each : before) {
+    List<SlurmAllocation> before = List.copyOf(allocations);
+    for (SlurmAllocation each : before) {
       SlurmJob job = byId.get(each.id);
       if (job == null || job.hasEnded()) {
         each.report = setup.folder().report(each.worker);
@@ -386,13 +388,13 @@ public final class SlurmPool implements WorkerPool {
     if (allocations.size() == before.size()) {
       QueueWatch.deadlock(allocations).ifPresent(this::giveUp);
     }
-    if (allocations.stream().noneMatch(Allocation::isPending)) {
+    if (allocations.stream().noneMatch(SlurmAllocation::isPending)) {
       queue.nonePending();
     }
   }
 
   /** Applies what Slurm says about an allocation that is needed and has not ended. */
-  private void update(Allocation allocation, SlurmJob job, Instant now) {
+  private void update(SlurmAllocation allocation, SlurmJob job, Instant now) {
     SlurmJob earlier = allocation.listed;
     if (allocation.adopted && earlier == null) {
       pace.accepted();
@@ -423,11 +425,11 @@ public final class SlurmPool implements WorkerPool {
             : GleanerException.configuration(reason));
   }
 
-  private void submitIfNeeded(Planner.Situation run) {
+  private void submitIfNeeded(AllocationPlanner.Situation run) {
     if (call != null
         || ends.unsettled() > 0
         || !pace.allows(run.now())
-        || allocations.stream().filter(Allocation::isPending).count() >= limits.maxPending()) {
+        || allocations.stream().filter(SlurmAllocation::isPending).count() >= limits.maxPending()) {
       return;
     }
     WorkerPlan plan = planner.next(run).orElse(null);
@@ -453,7 +455,9 @@ public final class SlurmPool implements WorkerPool {
     if (answer instanceof Submission.Accepted accepted) {
       pace.accepted();
       planner.accepted();
-      add(new Allocation(worker, accepted.id(), plan, setup.follow(worker, listener), now), now);
+      add(
+          new SlurmAllocation(worker, accepted.id(), plan, setup.follow(worker, listener), now),
+          now);
       setup.folder().writeJob(worker, accepted.id());
       return;
     }
@@ -476,14 +480,14 @@ public final class SlurmPool implements WorkerPool {
     pace.refused(answer, !allocations.isEmpty(), userHasJobs, now);
   }
 
-  private void add(Allocation allocation, Instant now) {
+  private void add(SlurmAllocation allocation, Instant now) {
     known.add(allocation.id);
     listener.mayVanish(allocation.worker, EndReports.EXCUSE);
     allocations.add(allocation);
     resize(allocation, now);
   }
 
-  private void ended(Allocation allocation, AllocationEnd end, Instant now) {
+  private void ended(SlurmAllocation allocation, AllocationEnd end, Instant now) {
     allocations.remove(allocation);
     allocation.log.finish();
     pace.allocationEnded(now);
@@ -506,7 +510,7 @@ public final class SlurmPool implements WorkerPool {
     if (ends.noNodePrepared().isEmpty()) {
       pace.allocationHeld(now);
     } else if (scheduler.isElastic()
-        && allocations.stream().allMatch(Allocation::isPending)
+        && allocations.stream().allMatch(SlurmAllocation::isPending)
         && ++unpreparedRounds >= MAX_UNPREPARED_ROUNDS) {
       ends.noNodePrepared().ifPresent(this::fail);
     }
@@ -538,7 +542,7 @@ public final class SlurmPool implements WorkerPool {
   }
 
   @Override
-  public boolean expectsHosts(JobSummary job) {
+  public boolean expectsHosts(JobSnapshot job) {
     return allocations.stream().anyMatch(it -> !it.registered && it.stopAt == null);
   }
 
@@ -565,7 +569,7 @@ public final class SlurmPool implements WorkerPool {
   }
 
   private void retire(AllocationView surplus, Instant now) {
-    for (Allocation each : allocations) {
+    for (SlurmAllocation each : allocations) {
       if (each.equals(surplus)) {
         each.retired = true;
         resize(each, now);
@@ -573,7 +577,7 @@ public final class SlurmPool implements WorkerPool {
     }
   }
 
-  private void resize(Allocation allocation, Instant now) {
+  private void resize(SlurmAllocation allocation, Instant now) {
     int allowed =
         allocation.retired || leftOut.contains(allocation.report.node())
             ? 0
@@ -589,7 +593,7 @@ public final class SlurmPool implements WorkerPool {
   @Override
   public Map<String, Integer> slots() {
     Map<String, Integer> slots = new HashMap<>();
-    for (Allocation each : allocations) {
+    for (SlurmAllocation each : allocations) {
       if (each.scaledSlots != null) {
         slots.put(each.worker, each.scaledSlots);
       }
@@ -665,7 +669,7 @@ public final class SlurmPool implements WorkerPool {
     background.execute(task);
   }
 
-  private static List<String> ids(List<Allocation> some) {
+  private static List<String> ids(List<SlurmAllocation> some) {
     return some.stream().map(each -> each.id).toList();
   }
 

@@ -23,7 +23,7 @@ import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.RedisAnswer;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.files.JobFiles;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.failure.Notices;
@@ -323,7 +323,7 @@ class ClusterServersTest {
     public void check(ClusterJob job) {}
 
     @Override
-    public WorkerPool pool(ClusterJob job, RunSettings settings, WorkerListener listener) {
+    public WorkerPool pool(ClusterJob job, RunSettings settings, PoolListener listener) {
       throw new UnsupportedOperationException();
     }
 

@@ -2,13 +2,13 @@ package io.gleaner.coordinator.backend.slurm.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.batch.SlurmCommands;
 import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a pool whose jobs Slurm suspends, holds, prolongs or loses. */
 class ChangingJobsTest extends PoolFixture {
   @Override
-  Planner planner() {
+  AllocationPlanner planner() {
     return new UniformPlanner(slurm, Notices.to(said::add));
   }
 
@@ -127,7 +127,7 @@ class ChangingJobsTest extends PoolFixture {
 
   private void fallSilent(int heldItems) {
     registered.replaceAll((id, it) ->
-        new JobSummary.RegisteredWorker(it.info(), 0, -600_000)
+        new JobSnapshot.RegisteredWorker(it.info(), 0, -600_000)
             .holding(heldItems, heldItems > 0 ? 600_000 : 0));
   }
 }

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.slurm.TestJobs;
-import io.gleaner.coordinator.backend.slurm.plan.Demand;
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
+import io.gleaner.coordinator.backend.slurm.plan.SlotSupply;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.batch.SlurmCommands;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.job.files.JobFiles;
 import io.gleaner.coordinator.launch.NoWorkersLeftException;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A pool on a fake Slurm. Three allocations may be pending, and the back-off limit is 1. */
 @SuppressWarnings("NullAway.Init") // Each test calls open() first.
-abstract class PoolFixture implements WorkerListener {
+abstract class PoolFixture implements PoolListener {
   static final JobName JOB = new JobName("thumbs");
   private static final Duration TICK = Duration.ofMillis(200);
 
@@ -49,7 +49,7 @@ abstract class PoolFixture implements WorkerListener {
   final List<String> excused = new ArrayList<>();
   final Map<String, WorkerEnd> unsettled = new LinkedHashMap<>();
   final List<WorkerEnd> ends = new ArrayList<>();
-  final Map<String, JobSummary.RegisteredWorker> registered = new LinkedHashMap<>();
+  final Map<String, JobSnapshot.RegisteredWorker> registered = new LinkedHashMap<>();
   final List<String> gone = new ArrayList<>();
   SlurmSettings settings = TestJobs.SETTINGS;
   @Nullable Requeue requeue;
@@ -62,7 +62,7 @@ abstract class PoolFixture implements WorkerListener {
   long failed;
   boolean sealed = true;
 
-  abstract Planner planner();
+  abstract AllocationPlanner planner();
 
   /** Starts a run. Any earlier one is dropped, as if it had been killed. */
   void open(int parallelism) {
@@ -76,7 +76,7 @@ abstract class PoolFixture implements WorkerListener {
     if (setup.folder().workers().isEmpty()) {
       slurm = new FakeScheduler(setup.folder());
     }
-    Demand demand = new Demand(parallelism, Demand.ANY_SIZE, 1);
+    SlotSupply demand = new SlotSupply(parallelism, SlotSupply.ANY_SIZE, 1);
     pool =
         new SlurmPool(
             slurm,
@@ -123,7 +123,7 @@ abstract class PoolFixture implements WorkerListener {
   void heartbeat(Job job, int running) {
     WorkerInfo info =
         new WorkerInfo(job.worker, "node", 1, "working", 0, running, job.slots, new TreeMap<>());
-    registered.put(job.worker, new JobSummary.RegisteredWorker(info, 0, 0));
+    registered.put(job.worker, new JobSnapshot.RegisteredWorker(info, 0, 0));
   }
 
   void leave(Job job, int exitCode) {
@@ -140,10 +140,10 @@ abstract class PoolFixture implements WorkerListener {
     }
   }
 
-  JobSummary summary() {
+  JobSnapshot summary() {
     boolean complete = done == items;
     JobView view = new JobView(complete ? Phase.COMPLETE : Phase.ACTIVE, "", complete, false, 1);
-    return new JobSummary(
+    return new JobSnapshot(
         JOB.value(),
         "u1",
         1,

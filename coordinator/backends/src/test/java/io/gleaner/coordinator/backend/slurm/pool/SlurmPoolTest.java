@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.backend.slurm.TestJobs;
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
@@ -15,7 +15,7 @@ import io.gleaner.coordinator.launch.NoWorkersLeftException;
 import io.gleaner.coordinator.launch.WorkerEnd;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.report.WorkerLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class SlurmPoolTest extends PoolFixture {
   private static final String DRAINED = "Required partition not available (inactive or drain)";
 
   @Override
-  Planner planner() {
+  AllocationPlanner planner() {
     return new UniformPlanner(slurm, Notices.to(said::add));
   }
 
@@ -474,7 +474,7 @@ class SlurmPoolTest extends PoolFixture {
     startAll();
     Job job = slurm.jobs.get(0);
     registered.replaceAll(
-        (id, it) -> new JobSummary.RegisteredWorker(it.info(), 0, -600_000).holding(4, 600_000));
+        (id, it) -> new JobSnapshot.RegisteredWorker(it.info(), 0, -600_000).holding(4, 600_000));
     pass(600);
     assertThat(slurm.live()).containsExactly(job);
 

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.backend.slurm.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.GroupPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.NodePlanner;
-import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.backend.slurm.request.AllocationSize;
@@ -36,7 +36,7 @@ class UnevenItemsTest extends PoolFixture {
   private static final Size GPU = new Size(1000, GIB, 1000);
   private static final List<Resources> NODES =
       List.of(new Resources(16, 131_072, 0), new Resources(8, 16_384, 2));
-  private static final int TURN = (int) Planner.FIRST_TURN.toSeconds() + 10;
+  private static final int TURN = (int) AllocationPlanner.FIRST_TURN.toSeconds() + 10;
 
   private final Map<Long, Size> waiting = new TreeMap<>();
   private final UsableNodes nodes = new UsableNodes();
@@ -51,7 +51,7 @@ class UnevenItemsTest extends PoolFixture {
   }
 
   @Override
-  Planner planner() {
+  AllocationPlanner planner() {
     if (onlyDurations) {
       return new UniformPlanner(slurm, Notices.to(said::add));
     }

@@ -11,7 +11,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +66,7 @@ public final class AppliedCluster implements AutoCloseable {
   }
 
   /** Frees the items of the pods that have terminated. The first call starts watching the pods. */
-  public void freeItemsOfDeadPods(JobSession session, JobSummary summary) {
+  public void freeItemsOfDeadPods(JobSession session, JobSnapshot summary) {
     if (deadPods == null) {
       deadPods = new DeadPods(cluster, session);
     }

@@ -3,6 +3,10 @@ package io.gleaner.coordinator.cli.backend.kubernetes;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.manifest.Manifest;
+import io.gleaner.coordinator.applied.manifest.WorkQueueSpec;
+import io.gleaner.coordinator.applied.objects.Kind;
+import io.gleaner.coordinator.applied.objects.Namespace;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.DeadPods;
@@ -19,13 +23,9 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
-import io.gleaner.coordinator.service.manifest.Manifest;
-import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
-import io.gleaner.coordinator.service.objects.Kind;
-import io.gleaner.coordinator.service.objects.Namespace;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import java.nio.file.Path;
@@ -146,7 +146,7 @@ public final class ClusterApplier {
             earlier ->
                 wanted
                     .spec()
-                    .continuing(earlier.stored().map(JobSummary::spec))
+                    .continuing(earlier.stored().map(JobSnapshot::spec))
                     .ledger(items(wanted.spec())));
     JobHome home = NamedJobHome.on(common.locator().shared(name), request);
     try (JobRun run = JobRun.openToFill(home, new StopSignal())) {

@@ -10,7 +10,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkersElsewhere;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.notation.JobName;
 import java.util.Optional;
 import java.util.function.Function;
@@ -78,7 +78,7 @@ public final class ClusterOptions {
    * reason if the Job can never end, whoever runs its workers.
    */
   public WorkerPool workers(
-      JobServers servers, JobSession session, Function<JobSummary, Optional<String>> lost) {
+      JobServers servers, JobSession session, Function<JobSnapshot, Optional<String>> lost) {
     Optional<AppliedCluster> applied = applied(servers, session.uid());
     return new WorkersElsewhere(
             job -> {

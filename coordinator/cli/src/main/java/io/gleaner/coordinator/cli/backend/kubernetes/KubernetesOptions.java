@@ -32,7 +32,7 @@ public final class KubernetesOptions implements BackendOptions {
           "A pod in YAML or JSON on which the workers' pods are based, for volumes, secrets, node selectors, tolerations, a service account and labels.")
   private @Nullable Path template;
 
-  @Mixin private final ServerOptions server = new ServerOptions();
+  @Mixin private final ClusterServerOptions server = new ClusterServerOptions();
 
   @Override
   public String name() {

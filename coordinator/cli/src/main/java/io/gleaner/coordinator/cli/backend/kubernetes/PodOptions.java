@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.backend.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.container.Images;
+import io.gleaner.coordinator.applied.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.ContainerSettings;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
@@ -9,7 +10,6 @@ import io.gleaner.coordinator.backend.kubernetes.PodEndpoints;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.Expectations;
-import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

@@ -16,22 +16,22 @@ import io.gleaner.coordinator.backend.kubernetes.client.pool.SizedPods;
 import io.gleaner.coordinator.backend.kubernetes.client.pool.UniformPods;
 import io.gleaner.coordinator.backend.kubernetes.client.redis.ProgramUploader;
 import io.gleaner.coordinator.backend.kubernetes.client.redis.RedisServer;
-import io.gleaner.coordinator.backend.kubernetes.client.spec.Admission;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.PodAdmission;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ProgramDelivery;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Size;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnyImagePool implements WorkerPool {
   private final KubernetesCluster cluster;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final ImageProbe probe;
   private final TerminationWatch terminations;
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
@@ -61,7 +61,7 @@ final class AnyImagePool implements WorkerPool {
   private boolean probing;
   private boolean over;
 
-  AnyImagePool(KubernetesCluster cluster, RunPods pods, WorkerListener listener) {
+  AnyImagePool(KubernetesCluster cluster, RunPods pods, PoolListener listener) {
     this.cluster = cluster;
     this.pods = pods;
     this.listener = listener;
@@ -78,7 +78,7 @@ final class AnyImagePool implements WorkerPool {
   }
 
   @Override
-  public void tick(JobSummary job, boolean ready, Instant now) {
+  public void tick(JobSnapshot job, boolean ready, Instant now) {
     over = job.view().isOver();
     if (workers == null && ready && !over) {
       facts(job.view().suspended(), now).ifPresent(this::prepare);
@@ -96,7 +96,7 @@ final class AnyImagePool implements WorkerPool {
 
   private Optional<ImageFacts> facts(boolean suspended, Instant now) {
     if (!probing) {
-      JobSnapshot earlier = cluster.api().insist(() -> cluster.look(pods.job()));
+      ClusterJobSnapshot earlier = cluster.api().insist(() -> cluster.look(pods.job()));
       Optional<ImageFacts> known = factsOf(earlier);
       if (known.isPresent()) {
         return known;
@@ -125,7 +125,7 @@ final class AnyImagePool implements WorkerPool {
   }
 
   /** Returns the facts with which an earlier run has started workers in the same image. */
-  private Optional<ImageFacts> factsOf(JobSnapshot earlier) {
+  private Optional<ImageFacts> factsOf(ClusterJobSnapshot earlier) {
     return Optional.ofNullable(earlier.job())
         .filter(job -> !earlier.finished() && !PodProblems.stalled(earlier.pods()))
         .filter(job -> Labels.worksOn(job, pods.name(), pods.job().uid()))
@@ -155,7 +155,7 @@ final class AnyImagePool implements WorkerPool {
     if (!handler.hasItemSizes()) {
       return new UniformPods(cluster, job, listener.notices());
     }
-    Admission admission = cluster.admission();
+    PodAdmission admission = cluster.admission();
     boolean hasServer = pods.settings().privateServer() || programServer != null;
     PodSizing sizing =
         new PodSizing(
@@ -222,7 +222,7 @@ final class AnyImagePool implements WorkerPool {
   }
 
   @Override
-  public boolean expectsHosts(JobSummary seen) {
+  public boolean expectsHosts(JobSnapshot seen) {
     KubernetesWorkerPool pool = workers;
     return pool != null && pool.expectsHosts(seen);
   }

@@ -20,7 +20,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.JobResources;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -91,11 +91,12 @@ final class ImageProbe implements AutoCloseable {
       create();
       return Optional.empty();
     }
-    JobSnapshot snapshot =
+    ClusterJobSnapshot snapshot =
         cluster
             .api()
             .insist(() ->
-                JobSnapshot.of(cluster.client(), named(name).get(), Map.of("job-name", name)));
+                ClusterJobSnapshot.of(
+                    cluster.client(), named(name).get(), Map.of("job-name", name)));
     Optional<PodState> pod = snapshot.pods().stream().findFirst();
     Optional<ImageFacts> facts = pod.flatMap(ImageProbe::facts);
     if (facts.isPresent()) {

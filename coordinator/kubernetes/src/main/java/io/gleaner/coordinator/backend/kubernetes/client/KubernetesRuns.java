@@ -9,7 +9,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.Permissions;
 import io.gleaner.coordinator.backend.kubernetes.client.redis.RedisServer;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ record KubernetesRuns(KubernetesCluster cluster) implements ClusterRuns {
   }
 
   @Override
-  public WorkerPool pool(ClusterJob job, RunSettings settings, WorkerListener listener) {
+  public WorkerPool pool(ClusterJob job, RunSettings settings, PoolListener listener) {
     return new AnyImagePool(cluster, new RunPods(job, settings), listener);
   }
 

@@ -12,7 +12,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
@@ -288,7 +288,7 @@ class AnyImagePoolTest {
         .formatted(pod, exitCode);
   }
 
-  private final class Listener implements WorkerListener {
+  private final class Listener implements PoolListener {
     @Override
     public void exited(String workerId, int exitCode) {
       heard.add(workerId + ": exit " + exitCode);

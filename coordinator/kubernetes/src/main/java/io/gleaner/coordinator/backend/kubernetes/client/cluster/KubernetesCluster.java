@@ -19,11 +19,11 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.coordinator.backend.kubernetes.client.connection.ApiProxy;
-import io.gleaner.coordinator.backend.kubernetes.client.spec.Admission;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.JobResources;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.PodAdmission;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.GleanerException;
@@ -77,8 +77,8 @@ public record KubernetesCluster(
   }
 
   /** Reads the rules by which the namespace admits pods now. */
-  public Admission admission() {
-    return api.insist(() -> Admission.read(client));
+  public PodAdmission admission() {
+    return api.insist(() -> PodAdmission.read(client));
   }
 
   @Override
@@ -144,7 +144,7 @@ public record KubernetesCluster(
     Map<String, String> actual = existing.getMetadata().getAnnotations();
     Map<String, String> expected = wanted.getMetadata().getAnnotations();
     return existing.getMetadata().getDeletionTimestamp() == null
-        && !new JobSnapshot(existing, List.of(), List.of()).finished()
+        && !new ClusterJobSnapshot(existing, List.of(), List.of()).finished()
         && inSameQueue(existing, wanted)
         && Objects.equals(actual.get(Labels.UID), expected.get(Labels.UID))
         && Objects.equals(actual.get(Labels.DIGEST), expected.get(Labels.DIGEST));
@@ -199,9 +199,9 @@ public record KubernetesCluster(
    * Returns the current state of the Job and its pods. The pods are found by label, because they
    * can outlive the Job.
    */
-  public JobSnapshot look(ClusterJob job) {
+  public ClusterJobSnapshot look(ClusterJob job) {
     Map<String, String> pods = Map.of(Labels.UID, job.uid());
-    return api.once(() -> JobSnapshot.of(client, named(job).get(), pods));
+    return api.once(() -> ClusterJobSnapshot.of(client, named(job).get(), pods));
   }
 
   @Override
@@ -212,7 +212,7 @@ public record KubernetesCluster(
     }
     JobStatus status = Objects.requireNonNullElseGet(existing.getStatus(), JobStatus::new);
     Map<String, String> pods = Map.of("controller-uid", existing.getMetadata().getUid());
-    JobSnapshot snapshot = api.once(() -> JobSnapshot.of(client, existing, pods));
+    ClusterJobSnapshot snapshot = api.once(() -> ClusterJobSnapshot.of(client, existing, pods));
     return new ClusterJobState(
         true,
         Objects.requireNonNullElse(status.getActive(), 0),

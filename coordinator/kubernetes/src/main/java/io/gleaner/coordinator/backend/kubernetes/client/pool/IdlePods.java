@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ final class IdlePods {
   private int needed = Integer.MAX_VALUE;
 
   /** Learns the Job's state. Waiting items raise the number of pods at once. */
-  void observe(JobSummary job, Instant now) {
+  void observe(JobSnapshot job, Instant now) {
     // Idle workers are what runs backup attempts, and an unsealed Job may get any number of items.
     if (job.spec().speculate() || job.total() < 0) {
       idleSince = null;
@@ -42,7 +42,7 @@ final class IdlePods {
     return needed;
   }
 
-  private static int podsFor(JobSummary job) {
+  private static int podsFor(JobSnapshot job) {
     int slots = job.workers().stream().mapToInt(it -> it.info().slots()).max().orElse(1);
     long busy =
         job.workers().stream().filter(it -> job.isLive(it) && it.info().running() > 0).count();

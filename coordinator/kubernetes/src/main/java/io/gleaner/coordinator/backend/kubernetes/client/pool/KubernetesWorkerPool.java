@@ -5,17 +5,17 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobWatcher;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobWatcher;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerEnd;
-import io.gleaner.coordinator.launch.WorkerListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.coordinator.launch.WorkerPool.Status;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.report.WorkerLine;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,12 +38,12 @@ public final class KubernetesWorkerPool implements WorkerPool {
 
   private final KubernetesCluster cluster;
   private final ClusterJob job;
-  private final WorkerListener listener;
+  private final PoolListener listener;
   private final Set<String> images = new HashSet<>();
   private final Predicate<String> knownDead;
   private final Duration patience;
   private final PodKeeper pods;
-  private JobWatcher watcher;
+  private ClusterJobWatcher watcher;
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private volatile boolean begun;
   private boolean over;
@@ -71,7 +71,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
   public KubernetesWorkerPool(
       KubernetesCluster cluster,
       PodKeeper pods,
-      WorkerListener listener,
+      PoolListener listener,
       Predicate<String> knownDead,
       Duration patience) {
     this.cluster = cluster;
@@ -80,7 +80,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
     this.listener = listener;
     this.knownDead = knownDead;
     this.patience = patience;
-    this.watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
+    this.watcher = new ClusterJobWatcher(() -> cluster.look(job), knownDead, listener);
   }
 
   @Override
@@ -129,13 +129,13 @@ public final class KubernetesWorkerPool implements WorkerPool {
         "", "the Kubernetes Job counted a pod that an item may have killed: creating it again.");
     watcher.close();
     cluster.api().insist(() -> cluster.delete(job, DeletionPropagation.FOREGROUND));
-    watcher = new JobWatcher(() -> cluster.look(job), knownDead, listener);
+    watcher = new ClusterJobWatcher(() -> cluster.look(job), knownDead, listener);
     cluster.submit(job);
     watcher.start();
   }
 
   @Override
-  public void tick(JobSummary seen, boolean ready, Instant time) {
+  public void tick(JobSnapshot seen, boolean ready, Instant time) {
     now = time;
     boolean wanted = seen.view().suspended();
     boolean toTell = begun ? wanted != suspended : ready;
@@ -147,7 +147,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
       givenUpAt = now.plus(patience);
     }
     active = !seen.ended() && !deleted && !suspended;
-    var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
+    var workers = seen.workers().stream().map(JobSnapshot.RegisteredWorker::info).toList();
     pods.observe(seen, now);
     reportImages(seen);
     if (active && !pods.reconcile(watcher.snapshot(), workers, now)) {
@@ -169,11 +169,11 @@ public final class KubernetesWorkerPool implements WorkerPool {
   }
 
   /** Tells the run what the image's tag stands for, so that it notices when the tag has moved. */
-  private void reportImages(JobSummary seen) {
+  private void reportImages(JobSnapshot seen) {
     if (job.pod().applied()) {
       return;
     }
-    JobSnapshot snapshot = watcher.snapshot();
+    ClusterJobSnapshot snapshot = watcher.snapshot();
     snapshot.pods().stream()
         .filter(pod -> !pod.deleted())
         .flatMap(pod -> pod.imageDigest().stream())
@@ -193,13 +193,13 @@ public final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
-  public boolean expectsHosts(JobSummary seen) {
+  public boolean expectsHosts(JobSnapshot seen) {
     return watcher.snapshot().notEnded() > Math.max(1, seen.workers().size());
   }
 
   @Override
   public Status status() {
-    JobSnapshot snapshot = watcher.snapshot();
+    ClusterJobSnapshot snapshot = watcher.snapshot();
     // While the Job is being deleted its controller may still replace a pod that has stopped.
     long leaving = Math.max(snapshot.notEnded(), snapshot.job() == null ? 0 : 1);
     long running = Math.max(snapshot.running(), awaitsMainJob() || awaitsImage ? 1 : 0);
@@ -259,7 +259,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
 
   @Override
   public void close() {
-    try (JobWatcher closing = watcher) {
+    try (ClusterJobWatcher closing = watcher) {
       boolean ended = over || watcher.snapshot().finished();
       if (begun && !deleted && !(ended && job.after().keep())) {
         if (delete(DeletionPropagation.BACKGROUND) && !ended) {

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;
 import java.util.List;
@@ -23,14 +23,14 @@ public interface PodKeeper {
   default void observe(Backlog backlog) {}
 
   /** Records how many items wait and run, before each call of {@link #reconcile}. */
-  default void observe(JobSummary job, Instant now) {}
+  default void observe(JobSnapshot job, Instant now) {}
 
   /**
    * Starts and retires pods for a Job that is neither suspended nor ended.
    *
    * @return false if the main Job has failed without good reason, and must be created again
    */
-  boolean reconcile(JobSnapshot snapshot, List<WorkerInfo> workers, Instant now);
+  boolean reconcile(ClusterJobSnapshot snapshot, List<WorkerInfo> workers, Instant now);
 
   /** Returns the workers that can be added for items that have run out of memory. */
   default Optional<Backlog.Growth> growth() {
@@ -41,7 +41,7 @@ public interface PodKeeper {
   void scale(int pods);
 
   /** Returns true if Kueue stops all pods of this main Job when their number changes. */
-  default boolean isRequeuedByScaling(JobSnapshot snapshot) {
+  default boolean isRequeuedByScaling(ClusterJobSnapshot snapshot) {
     return false;
   }
 
@@ -66,5 +66,5 @@ public interface PodKeeper {
   void withdraw();
 
   /** Lets the main Job finish, because it stays in the cluster after the run has ended. */
-  void finish(JobSnapshot snapshot);
+  void finish(ClusterJobSnapshot snapshot);
 }

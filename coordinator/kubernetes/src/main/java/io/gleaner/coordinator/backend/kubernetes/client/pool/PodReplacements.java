@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.launch.WorkerPool;
@@ -224,7 +224,7 @@ final class PodReplacements {
         jobs.resize(
             Math.max(0, mainParallelism() - (queued ? 0 : 1)), ofMain && !pod.disrupted() ? 1 : 0);
     Optional<String> failure =
-        main.flatMap(it -> new JobSnapshot(it, List.of(), List.of()).failure());
+        main.flatMap(it -> new ClusterJobSnapshot(it, List.of(), List.of()).failure());
     if (main.isEmpty() || failure.isPresent()) {
       return !ofMain || !failure.equals(Optional.of(BACKOFF_LIMIT_EXCEEDED));
     }

@@ -6,8 +6,8 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluste
 import io.gleaner.coordinator.backend.kubernetes.client.pool.SizedPod.Stage;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSize;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobWatcher;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobWatcher;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.backend.sharing.SizeGroup;
@@ -103,12 +103,12 @@ public final class SizedPods implements PodKeeper {
   }
 
   @Override
-  public boolean reconcile(JobSnapshot snapshot, List<WorkerInfo> workers, Instant now) {
+  public boolean reconcile(ClusterJobSnapshot snapshot, List<WorkerInfo> workers, Instant now) {
     Job main = snapshot.job();
     if (main == null || main.isMarkedForDeletion() || now.isBefore(due)) {
       return true;
     }
-    due = now.plus(JobWatcher.interval(snapshot));
+    due = now.plus(ClusterJobWatcher.interval(snapshot));
     try {
       Map<String, List<PodState>> pods = byJob(snapshot);
       update(cluster.api().once(() -> jobs.ownedBy(main)), pods, workers, now);
@@ -225,7 +225,7 @@ public final class SizedPods implements PodKeeper {
         pods.isEmpty()
             ? cluster
                 .api()
-                .once(() -> JobSnapshot.events(cluster.client(), job, "FailedCreate"))
+                .once(() -> ClusterJobSnapshot.events(cluster.client(), job, "FailedCreate"))
                 .stream()
             : pods.stream().flatMap(pod -> pod.unschedulable().stream());
     notices.say(
@@ -237,11 +237,11 @@ public final class SizedPods implements PodKeeper {
                     reasons.reduce((earlier, later) -> later).orElse("it is not admitted yet"))));
   }
 
-  private static JobSnapshot stateOf(Job job) {
-    return new JobSnapshot(job, List.of(), List.of());
+  private static ClusterJobSnapshot stateOf(Job job) {
+    return new ClusterJobSnapshot(job, List.of(), List.of());
   }
 
-  private static Map<String, List<PodState>> byJob(JobSnapshot snapshot) {
+  private static Map<String, List<PodState>> byJob(ClusterJobSnapshot snapshot) {
     return snapshot.pods().stream().collect(Collectors.groupingBy(pod -> pod.job().orElse("")));
   }
 
@@ -291,7 +291,7 @@ public final class SizedPods implements PodKeeper {
    * exits.
    */
   @Override
-  public void finish(JobSnapshot snapshot) {
+  public void finish(ClusterJobSnapshot snapshot) {
     if (finished) {
       return;
     }

@@ -3,10 +3,10 @@ package io.gleaner.coordinator.backend.kubernetes.client.pool;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;
 import java.util.List;
@@ -55,12 +55,12 @@ public final class UniformPods implements PodKeeper {
   }
 
   @Override
-  public void observe(JobSummary job, Instant now) {
+  public void observe(JobSnapshot job, Instant now) {
     idle.observe(job, now);
   }
 
   @Override
-  public boolean reconcile(JobSnapshot snapshot, List<WorkerInfo> workers, Instant now) {
+  public boolean reconcile(ClusterJobSnapshot snapshot, List<WorkerInfo> workers, Instant now) {
     if (!replacements.reconcile(snapshot.pods())) {
       replacements = newReplacements();
       return false;
@@ -77,7 +77,7 @@ public final class UniformPods implements PodKeeper {
   }
 
   /** An old cluster drops the failure policy, and would count each retired pod as a failure. */
-  private boolean mayRetirePods(JobSnapshot snapshot) {
+  private boolean mayRetirePods(ClusterJobSnapshot snapshot) {
     return snapshot.job() != null
         && snapshot.job().getSpec().getPodFailurePolicy() != null
         && !isRequeuedByScaling(snapshot);
@@ -90,7 +90,7 @@ public final class UniformPods implements PodKeeper {
   }
 
   @Override
-  public boolean isRequeuedByScaling(JobSnapshot snapshot) {
+  public boolean isRequeuedByScaling(ClusterJobSnapshot snapshot) {
     return snapshot.job() != null && Labels.isQueued(snapshot.job());
   }
 
@@ -127,7 +127,7 @@ public final class UniformPods implements PodKeeper {
   }
 
   @Override
-  public void finish(JobSnapshot snapshot) {
+  public void finish(ClusterJobSnapshot snapshot) {
     replacements.forget();
   }
 }

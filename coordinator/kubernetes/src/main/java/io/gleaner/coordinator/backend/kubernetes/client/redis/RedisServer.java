@@ -23,7 +23,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluste
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ServerResources;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodProblems;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.concurrent.StoppedException;
@@ -183,14 +183,17 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
         upToDate && states.stream().anyMatch(pod -> pod.running() && !pod.deleted()),
         PodProblems.ofServer(
             states,
-            pods.isEmpty() ? JobSnapshot.events(client, server, "FailedCreate") : List.of()));
+            pods.isEmpty()
+                ? ClusterJobSnapshot.events(client, server, "FailedCreate")
+                : List.of()));
   }
 
   @Override
   public Workers workers() {
-    JobSnapshot workers =
+    ClusterJobSnapshot workers =
         insist(() ->
-            JobSnapshot.of(cluster.client(), workersJob().get(), Map.of(Labels.JOB, job.value())));
+            ClusterJobSnapshot.of(
+                cluster.client(), workersJob().get(), Map.of(Labels.JOB, job.value())));
     boolean podsLeft = workers.notEnded() > 0;
     // After one pod has succeeded the controller starts no more, and marks the Job complete later.
     boolean finishing = !podsLeft && workers.pods().stream().anyMatch(PodState::succeeded);

@@ -8,11 +8,11 @@ import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -238,8 +238,8 @@ class IdlePodsTest {
   }
 
   private void reconcile() {
-    JobSummary job = summary();
-    JobSnapshot snapshot = cluster.look(pods.mainJob());
+    JobSnapshot job = summary();
+    ClusterJobSnapshot snapshot = cluster.look(pods.mainJob());
     pods.observe(job, now);
     assertThat(pods.reconcile(snapshot, job.workers().stream().map(it -> it.info()).toList(), now))
         .isTrue();
@@ -260,15 +260,15 @@ class IdlePodsTest {
         .formatted(name, owners.getOrDefault(name, MAIN), state);
   }
 
-  private JobSummary summary() {
-    List<JobSummary.RegisteredWorker> workers = new ArrayList<>();
+  private JobSnapshot summary() {
+    List<JobSnapshot.RegisteredWorker> workers = new ArrayList<>();
     running.forEach((id, items) ->
         workers.add(
-            new JobSummary.RegisteredWorker(
+            new JobSnapshot.RegisteredWorker(
                 new WorkerInfo(id, "node", 1, "working", 0, items, 1, new TreeMap<>()), 0, 0)));
     int leased = running.values().stream().mapToInt(items -> items).sum();
     int known = leased + waiting;
-    return new JobSummary(
+    return new JobSnapshot(
         MAIN,
         "u1",
         1,
@@ -304,7 +304,7 @@ class IdlePodsTest {
     return mainJob().getSpec().getParallelism();
   }
 
-  private final class Listener implements WorkerListener {
+  private final class Listener implements PoolListener {
     @Override
     public void contactLost(String workerId, String reason) {
       notices.add(reason);

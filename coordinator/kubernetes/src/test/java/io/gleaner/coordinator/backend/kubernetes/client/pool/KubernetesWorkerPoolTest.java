@@ -10,12 +10,12 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
-import io.gleaner.coordinator.launch.WorkerListener;
+import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.report.WorkerLine;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesWorkerPoolTest {
   private static final ClusterJob JOB = Jobs.of(List.of("true"));
 
-  private static final JobSummary ACTIVE = Jobs.summary(/* suspended= */ false);
+  private static final JobSnapshot ACTIVE = Jobs.summary(/* suspended= */ false);
 
   @TempDir private Path folder;
   private final Heard heard = new Heard();
@@ -127,7 +127,7 @@ class KubernetesWorkerPoolTest {
 
   @Test
   void aShortRunWaitsUntilTheNodeHasReportedItsImage() {
-    JobSummary complete = Jobs.summary(new JobView(Phase.COMPLETE, "", true, false, 1), 10);
+    JobSnapshot complete = Jobs.summary(new JobView(Phase.COMPLETE, "", true, false, 1), 10);
     String pod =
         """
         {"metadata": {"name": "thumbs-a"}, "spec": {"containers": [{"name": "worker"}]},
@@ -332,7 +332,7 @@ class KubernetesWorkerPoolTest {
   }
 
   /** What the run was told. */
-  private static final class Heard implements WorkerListener {
+  private static final class Heard implements PoolListener {
     final List<String> lines = new CopyOnWriteArrayList<>();
 
     @Override

@@ -11,7 +11,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
-import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.coordinator.backend.kubernetes.client.status.ClusterJobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.Notices;
 import java.io.IOException;
@@ -176,8 +176,8 @@ class SizedPodsTest {
     reconcile();
   }
 
-  private JobSnapshot snapshot() {
-    return new JobSnapshot(server.job(), shown, List.of());
+  private ClusterJobSnapshot snapshot() {
+    return new ClusterJobSnapshot(server.job(), shown, List.of());
   }
 
   private void reconcile() {

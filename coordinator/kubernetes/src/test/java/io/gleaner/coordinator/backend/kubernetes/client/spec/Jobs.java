@@ -10,7 +10,7 @@ import io.gleaner.endpoint.Endpoints;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSnapshot;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.SoloWaiters;
@@ -53,13 +53,13 @@ public final class Jobs {
   }
 
   /** Returns the state of a Job that has not ended. */
-  public static JobSummary summary(boolean suspended) {
+  public static JobSnapshot summary(boolean suspended) {
     return summary(new JobView(Phase.ACTIVE, "", false, suspended, 1), 0);
   }
 
   /** Returns a Job of ten items that has this state. */
-  public static JobSummary summary(JobView view, long done) {
-    return new JobSummary(
+  public static JobSnapshot summary(JobView view, long done) {
+    return new JobSnapshot(
         "thumbs",
         "u1",
         1,

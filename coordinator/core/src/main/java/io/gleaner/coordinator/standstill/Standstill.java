@@ -1,8 +1,0 @@
-package io.gleaner.coordinator.standstill;
-
-/**
- * Why a Job stands still.
- *
- * @param message a few sentences for the user, with the facts and the remedy
- */
-public record Standstill(Cause cause, String message) {}

@@ -1,5 +1,0 @@
-/** Parses and validates manifest files of Jobs, CronJobs, WorkQueueJobs, ConfigMaps and Secrets. */
-@NullMarked
-package io.gleaner.coordinator.service.manifest;
-
-import org.jspecify.annotations.NullMarked;
