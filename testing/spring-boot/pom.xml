@@ -56,6 +56,12 @@
     </dependency>
     <dependency>
       <groupId>io.gleaner</groupId>
+      <artifactId>gleaner-api</artifactId>
+      <version>GLEANER_VERSION</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.gleaner</groupId>
       <artifactId>gleaner-core</artifactId>
       <version>GLEANER_VERSION</version>
       <type>test-jar</type>

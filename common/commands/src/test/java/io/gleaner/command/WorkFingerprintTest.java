@@ -3,6 +3,7 @@ package io.gleaner.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.settings.HandlerDigest;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -68,6 +69,18 @@ class WorkFingerprintTest {
   @Test
   void theDigestsThatJobsHaveStoredStayValid() throws IOException {
     assertThat(digest(project("one"), HandlerSettings.DEFAULT, "")).isEqualTo("1defd44a08fcbb63");
+  }
+
+  @Test
+  void aJavaHandlerHasTheSameDigestWithoutTheReadingOfACommand() throws IOException {
+    HandlerSettings handler =
+        HandlerSettings.DEFAULT
+            .with(JobSettings.CLASSPATH, project("one").toString())
+            .with(JobSettings.HANDLER, "example.Größe");
+    CommandReading reading = CommandReading.of(handler, List.of(), Map.of());
+
+    assertThat(new HandlerDigest(handler, "").compute())
+        .isEqualTo(new WorkFingerprint(handler, List.of(), reading, "").compute());
   }
 
   private Path project(String name) throws IOException {

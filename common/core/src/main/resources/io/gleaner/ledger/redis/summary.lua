@@ -8,7 +8,7 @@
 --          leader, an array with each worker's id, record, number of extended leases, their end and number of chunks,
 --          the number of cancelled dead letters, that of continuations, the hosts that are paused or left out, the
 --          leader's estimate of the time left, the number of items that wait by themselves, their lowest indexes, the
---          number of stuck items, createdAt, endedAt and the submission (see JobSummary).
+--          number of stuck items, createdAt, endedAt and the submission (see JobSnapshot).
 local Bulk = include('bulk')
 local Clock = include('clock')
 local EndedItems = include('ended-items')

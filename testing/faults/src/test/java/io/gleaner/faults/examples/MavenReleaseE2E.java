@@ -28,7 +28,7 @@ class MavenReleaseE2E {
             .filter(name -> name.startsWith("BOOT-INF/lib/gleaner-"))
             .map(name -> name.replaceAll(".*/|\\.jar$", ""))
             .toList();
-    assertThat(libraries).anyMatch(name -> name.startsWith("gleaner-api-"));
+    assertThat(libraries).anyMatch(name -> name.startsWith("gleaner-client-"));
     for (String library : libraries) {
       assertThat(entries(find(example.release(), library + "-sources.jar")))
           .anyMatch(name -> name.endsWith(".java"));
