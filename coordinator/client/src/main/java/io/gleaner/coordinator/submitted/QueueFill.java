@@ -68,7 +68,8 @@ final class QueueFill {
           return session.summary();
         });
     if (job.queueSuffix().isEmpty()) {
-      throw GleanerException.unreachable("The submission has lost its lead.", null);
+      throw GleanerException.unreachable(
+          "The submission was interrupted, because this process no longer leads the Job.", null);
     }
     return job;
   }
