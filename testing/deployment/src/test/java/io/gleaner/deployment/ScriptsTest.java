@@ -156,7 +156,7 @@ class ScriptsTest {
         export JAVA_HOME=$PWD; bin/gleaner; PATH=$PWD/bin:$PATH; gleaner
         # A checkout that is built.
         mkdir -p .mvn .gleaner/dist && touch LICENSE pom.xml && cp -pR bin lib .gleaner/dist
-        for m in m common/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        for m in m common/m worker/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
         echo dist >.gleaner/current; ./x
         """;
     Process shell = new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start();
@@ -175,7 +175,7 @@ class ScriptsTest {
     String line =
         """
         mkdir .mvn bin && touch LICENSE pom.xml && echo 'JAVA_VERSION="25"' >release
-        for m in m common/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        for m in m common/m worker/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
         cat >bin/mvn <<'END'
         #!/bin/sh
         mkdir -p .gleaner/build/gleaner-distribution/gleaner && cd "$PWD/.gleaner/build/gleaner-distribution/gleaner"
@@ -339,7 +339,7 @@ class ScriptsTest {
     String line =
         """
         mkdir .mvn bin && touch LICENSE pom.xml
-        for module in module common/module coordinator/module packaging/module; do mkdir -p $module && touch $module/pom.xml; done
+        for module in module common/module worker/module coordinator/module packaging/module; do mkdir -p $module && touch $module/pom.xml; done
         cat >bin/mvn <<'END'
         #!/bin/sh
         echo '[INFO] Downloading from central: https://repo.example/a.jar'
@@ -378,7 +378,7 @@ class ScriptsTest {
     String line =
         """
         mkdir .mvn bin && touch LICENSE pom.xml
-        for m in m common/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
+        for m in m common/m worker/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
         for tool in cat cmp date dirname find ln mkdir mv rm sed sort; do ln -s "$(command -v $tool)" bin; done
         printf '#!/bin/sh\\necho "wrapper called with $1"; exit 1\\n' >mvnw && chmod +x mvnw
         PATH=$PWD/bin ./gleaner --version 2>&1

@@ -36,7 +36,7 @@ class MachineStateTest {
   private static final Map<String, String> EXCUSED =
       Map.ofEntries(
           entry(
-              "Lanes.nextLane",
+              "LaneSet.nextLane",
               "only the order of lanes matters, and a new lane is always the last"),
           entry(
               "Heartbeats.lastSentAt",
@@ -79,8 +79,8 @@ class MachineStateTest {
           entry(
               "LedgerSession.toResend",
               TreePVector.singleton(new LedgerRequest.Release("a", List.of(), false))),
-          entry("Lanes.credits", TreePMap.singleton(1, 1)),
-          entry("Lanes.aside", HashTreePSet.singleton(DELIVERY)),
+          entry("LaneSet.credits", TreePMap.singleton(1, 1)),
+          entry("LaneSet.aside", HashTreePSet.singleton(DELIVERY)),
           entry("Workload.prefetch", Prefetch.UNKNOWN.slow()),
           entry("Assignments.size", SIZES.ofWorker(1)),
           entry(
