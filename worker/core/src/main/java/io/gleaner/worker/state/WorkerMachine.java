@@ -45,12 +45,23 @@ public record WorkerMachine(WorkerSettings settings) {
     return new WorkerDraft(state, settings, 0).info();
   }
 
+  /**
+   * Applies the rules that hold in every step. Each runs once, and sees only what the rules before
+   * it have changed in the draft, so their order matters.
+   */
   private static void settle(WorkerDraft draft) {
+    // First bring the state up to the present, so that the later rules see the items whose wait is
+    // over, and the current number of slots.
     register(draft);
     WaitingItems.wakeParked(draft);
     OpenedChunks.close(draft);
     Acknowledgements.detectSlowBarrier(draft);
     Resizing.settle(draft);
+
+    // Decide whether to stop before anything is committed or claimed. Otherwise a failure that a
+    // signal has caused would be committed as the item's own, and a leaving worker would claim
+    // more.
+    // The warning follows the wind-down, which withdraws the items that have not started.
     if (draft.lifetime.commandsSignalled()) {
       Shutdown.treatFailuresAsStopped(draft);
     }
@@ -58,10 +69,17 @@ public record WorkerMachine(WorkerSettings settings) {
     Shutdown.windDown(draft);
     AllocationRules.warn(draft);
     Cancellation.killAfterGrace(draft);
+
+    // Take back what must not start here. The events and the rules so far have only collected the
+    // grants to release, so that one request for each kind covers them all.
     Controls.takeBackUnstarted(draft);
     WaitingItems.withdrawStalled(draft);
     RunningChunks.review(draft);
     Shutdown.sendReleases(draft);
+
+    // The exchange commits outcomes and claims items. The rules before it prepare what it may
+    // claim.
+    // Those after it deal with what is left: items that have found no slot, or slots without items.
     if (draft.usesBacklog()) {
       Unpacking.unpackWaiting(draft);
       Reservations.release(draft);
@@ -75,9 +93,17 @@ public record WorkerMachine(WorkerSettings settings) {
       WaitingItems.giveBackSurplus(draft);
       Stragglers.seek(draft);
     }
+
+    // Only now is it known which items the worker keeps. The queue's credit and the heartbeat
+    // depend
+    // on that, and the leases that this step has added need their deadlines.
     LaneCredit.adjust(draft);
     Leases.renew(draft);
     Leases.enforce(draft);
+
+    // Held slots go on only after the withdrawals above, or they would start the withdrawn items.
+    // The barrier comes last, because an exit may have just asked for one that covers the Job's
+    // end.
     Controls.releaseSlots(draft);
     Shutdown.exitWhenDone(draft);
     Acknowledgements.requestBarrier(draft);
