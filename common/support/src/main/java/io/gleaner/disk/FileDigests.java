@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
+import io.gleaner.jvm.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -119,7 +119,7 @@ public final class FileDigests {
    */
   public static String signature(Path root) {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Sha256.newDigest();
       FileTree tree = new FileTree(root);
       for (FileTree.Entry entry = tree.next(); entry != null; entry = tree.next()) {
         BasicFileAttributes file = entry.attributes();
@@ -130,8 +130,6 @@ public final class FileDigests {
       return HexFormat.of().formatHex(digest.digest());
     } catch (IOException e) {
       return "";
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

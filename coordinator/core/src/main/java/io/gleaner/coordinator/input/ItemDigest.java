@@ -2,9 +2,9 @@ package io.gleaner.coordinator.input;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.jvm.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -22,15 +22,7 @@ public final class ItemDigest {
 
   /** Returns the 32-byte SHA-256 digest of some bytes. */
   public static byte[] sha256(Bytes bytes) {
-    return newSha256().digest(bytes.array());
-  }
-
-  private static MessageDigest newSha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Sha256.newDigest().digest(bytes.array());
   }
 
   /** Adds the next item to the checksum. */
@@ -83,7 +75,7 @@ public final class ItemDigest {
      */
     public ItemDigest check(ItemCursor cursor) {
       ItemDigest read = new ItemDigest();
-      MessageDigest sha256 = digest.length() == SHA_256_DIGITS ? newSha256() : null;
+      MessageDigest sha256 = digest.length() == SHA_256_DIGITS ? Sha256.newDigest() : null;
       while (read.count < items) {
         WorkItem item = cursor.next();
         if (item == null) {

@@ -5,9 +5,9 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
+import io.gleaner.jvm.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,11 +41,7 @@ final class ListedItems implements ItemSource {
   ListedItems(ItemSource input, boolean pickled) {
     this.pickled = pickled;
     this.input = input;
-    try {
-      this.digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    this.digest = Sha256.newDigest();
   }
 
   /** Compares an item with the one that was first read at its index. */

@@ -1,12 +1,11 @@
 package io.gleaner.benchmark.contender;
 
 import io.gleaner.benchmark.process.InstalledPrograms;
+import io.gleaner.jvm.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -92,11 +91,7 @@ final class WholeRuns {
   }
 
   private static String sha256(byte[] content) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256.", e);
-    }
+    return HexFormat.of().formatHex(Sha256.newDigest().digest(content));
   }
 
   /** The lines of a list, and the lines that running the command for all of them prints. */

@@ -8,12 +8,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.Fsync;
 import io.gleaner.faults.servers.NativeBackend;
+import io.gleaner.jvm.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -59,9 +58,8 @@ class PasswordRotationFaultIT {
   }
 
   /** Replaces the password of Gleaner's user, and closes its connections. */
-  private static void changeRedisPassword(int redis, String password)
-      throws NoSuchAlgorithmException {
-    byte[] hash = MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8));
+  private static void changeRedisPassword(int redis, String password) {
+    byte[] hash = Sha256.newDigest().digest(password.getBytes(UTF_8));
     String rules = "on resetpass #" + HexFormat.of().formatHex(hash) + " ~* &* +@all";
     assertThat(send(redis, "ACL SETUSER " + Backend.USER + " " + rules)).isEqualTo("OK");
     send(redis, "CLIENT KILL USER " + Backend.USER);

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.bundle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.disk.FileErrors;
+import io.gleaner.jvm.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,7 +11,6 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,7 +39,7 @@ public record Bundle(String hash, List<Entry> entries) {
   /** Reads the files to compute their hash. */
   public static Bundle of(List<Entry> files) {
     List<Entry> sorted = files.stream().sorted(Comparator.comparing(Entry::name)).toList();
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     sorted.forEach(entry -> digest.update(fingerprint(entry).getBytes(UTF_8)));
     return new Bundle(HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES), sorted);
   }
@@ -83,14 +83,6 @@ public record Bundle(String hash, List<Entry> entries) {
           .formatted(entry.name(), entry.executable(), size, first.getValue(), second.getValue());
     } catch (IOException e) {
       throw FileErrors.reading(entry.source(), e);
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
     }
   }
 }

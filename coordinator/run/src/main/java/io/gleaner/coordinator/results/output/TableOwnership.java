@@ -2,6 +2,7 @@ package io.gleaner.coordinator.results.output;
 
 import io.gleaner.disk.FileErrors;
 import io.gleaner.item.Bytes;
+import io.gleaner.jvm.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,7 +28,8 @@ final class TableOwnership {
   TableOwnership(Path table, Function<String, Path> notes) {
     this.table = table;
     byte[] path = table.toString().getBytes(StandardCharsets.UTF_8);
-    this.note = notes.apply("table-" + HexFormat.of().formatHex(sha256().digest(path), 0, 8));
+    this.note =
+        notes.apply("table-" + HexFormat.of().formatHex(Sha256.newDigest().digest(path), 0, 8));
   }
 
   /**
@@ -62,7 +63,7 @@ final class TableOwnership {
   }
 
   private String digestOfTable() throws IOException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     try (InputStream in = new DigestInputStream(Files.newInputStream(table), digest)) {
       in.transferTo(OutputStream.nullOutputStream());
     }
@@ -70,16 +71,8 @@ final class TableOwnership {
   }
 
   private static String digestOf(Consumer<Consumer<byte[]>> content) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     content.accept(digest::update);
     return HexFormat.of().formatHex(digest.digest());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }
