@@ -1,7 +1,15 @@
 package io.gleaner.ledger;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 
@@ -11,8 +19,11 @@ import java.util.StringJoiner;
  *
  * <p>The ledger compares that text byte for byte, so the order of the edits matters: a new member
  * comes last, and a changed one keeps its place. Members that this release does not know survive
- * every edit. A text that is not a JSON object, which another program may have stored, has no
- * members.
+ * every edit. A text that does not begin as a JSON object, which another program may have stored,
+ * has no members.
+ *
+ * <p>Only Jackson's streaming parser is used, because its mapper would slow the start of a short
+ * run.
  */
 public final class LedgerParameters {
   /** The name of the member that {@link #withCounts} sets. */
@@ -31,9 +42,12 @@ public final class LedgerParameters {
   private static final String ORDER = "order";
   private static final String INSTALLATION = "installation";
 
-  private final JsonMembers members;
+  private static final JsonFactory JSON = new JsonFactory();
 
-  private LedgerParameters(JsonMembers members) {
+  /** The JSON text of each member, by name and in the stored order. */
+  private final Map<String, String> members;
+
+  private LedgerParameters(Map<String, String> members) {
     this.members = members;
   }
 
@@ -48,7 +62,7 @@ public final class LedgerParameters {
 
   /** Begins the parameters of a Job whose items have this format, such as {@code lines}. */
   public static LedgerParameters ofItems(String format) {
-    return new LedgerParameters(JsonMembers.EMPTY.with(ITEMS, format));
+    return new LedgerParameters(Map.of(ITEMS, quote(format)));
   }
 
   /** Reads the parameters of a spec. */
@@ -56,58 +70,74 @@ public final class LedgerParameters {
     return parse(spec.parameters());
   }
 
-  /** Reads a stored {@link #text}. */
+  /** Reads a stored {@link #text}, and throws a {@link GleanerException} if it is damaged. */
   public static LedgerParameters parse(String text) {
-    return new LedgerParameters(JsonMembers.parse(text));
+    Map<String, String> members = new LinkedHashMap<>();
+    if (text.startsWith("{")) {
+      try (JsonParser json = JSON.createParser(text)) {
+        json.nextToken();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+          json.nextToken();
+          int start = (int) json.currentTokenLocation().getCharOffset();
+          json.skipChildren().finishToken();
+          members.put(name, text.substring(start, (int) json.currentLocation().getCharOffset()));
+        }
+      } catch (IOException e) {
+        throw damaged(e);
+      }
+    }
+    return new LedgerParameters(members);
   }
 
   /** Returns the text that the ledger stores. */
   public String text() {
-    return members.toString();
+    StringJoiner json = new StringJoiner(",", "{", "}");
+    for (Map.Entry<String, String> member : members.entrySet()) {
+      json.add(quote(member.getKey()) + ":" + member.getValue());
+    }
+    return json.toString();
   }
 
   /** Returns the JSON text of each member, by name, except that of the installation. */
   public Map<String, String> identity() {
-    return members.without(INSTALLATION).asMap();
+    return Collections.unmodifiableMap(without(INSTALLATION).members);
   }
 
   /** Returns the format of the items, or an empty text if it is unknown. */
   public String itemFormat() {
-    return members.text(ITEMS).orElse("");
+    return string(ITEMS);
   }
 
   /** Returns whether the Job knows its command. */
   public boolean hasCommand() {
-    return members.has(COMMAND);
+    return members.containsKey(COMMAND);
   }
 
   /** Returns whether the Job's command gets its items as columns. */
   public boolean hasColumns() {
-    return members.isTrue("columns");
+    return isTrue("columns");
   }
 
   /** Sets the command, and whether it gets the item on its standard input or as columns. */
   public LedgerParameters withCommand(List<String> words, boolean stdin, boolean columns) {
     StringJoiner array = new StringJoiner(",", "[", "]");
     for (String word : words) {
-      array.add(JsonMembers.quote(word));
+      array.add(quote(word));
     }
-    return new LedgerParameters(
-        members
-            .withJson(COMMAND, array.toString())
-            .with("stdin", stdin)
-            .with("columns", columns)
-            .keepIf("columns", columns));
+    return withJson(COMMAND, array.toString())
+        .with("stdin", stdin)
+        .with("columns", columns)
+        .keepIf("columns", columns);
   }
 
   /** Sets the further options that say how the command is run. */
   public LedgerParameters withStyle(String options) {
-    return new LedgerParameters(members.with("style", options));
+    return with("style", options);
   }
 
   /** Returns whether a handler does the items, and not a command for each. */
   public boolean hasHandler() {
-    return members.has(HANDLER);
+    return members.containsKey(HANDLER);
   }
 
   /** Returns whether the Job knows its command or handler, which that of a fill does not. */
@@ -117,12 +147,12 @@ public final class LedgerParameters {
 
   /** Sets the name of the handler, which may be empty. */
   public LedgerParameters withHandler(String name) {
-    return new LedgerParameters(members.with(HANDLER, name));
+    return with(HANDLER, name);
   }
 
   /** Sets the template of each item's output file. */
   public LedgerParameters withOutput(String template) {
-    return new LedgerParameters(members.with("output", template));
+    return with("output", template);
   }
 
   /**
@@ -131,27 +161,27 @@ public final class LedgerParameters {
    * @param matters false if releases before 0.5.0 are known to have left them unchanged too
    */
   public LedgerParameters withCounts(boolean matters) {
-    return new LedgerParameters(members.with(COUNTS, matters));
+    return with(COUNTS, matters);
   }
 
   /** Returns whether the ledger keeps no results. */
   public boolean discardsResults() {
-    return members.isTrue(DISCARD_RESULTS);
+    return isTrue(DISCARD_RESULTS);
   }
 
   /** Makes the ledger keep no results. */
   public LedgerParameters withoutResults() {
-    return new LedgerParameters(members.with(DISCARD_RESULTS, true));
+    return with(DISCARD_RESULTS, true);
   }
 
   /** Returns whether the Job was submitted. {@code spec.lua} reads that too. */
   public boolean isSubmitted() {
-    return members.isTrue(SUBMITTED);
+    return isTrue(SUBMITTED);
   }
 
   /** Marks the Job as submitted, so that it is created only by {@link LedgerRequest.Submit}. */
   public LedgerParameters asSubmitted() {
-    return new LedgerParameters(members.with(SUBMITTED, true));
+    return with(SUBMITTED, true);
   }
 
   /**
@@ -159,37 +189,36 @@ public final class LedgerParameters {
    * left. {@code spec.lua} reads that too.
    */
   public boolean limitsLosses() {
-    return members.isTrue(LIMITS_LOSSES);
+    return isTrue(LIMITS_LOSSES);
   }
 
   /** Sets whether the Job {@linkplain #limitsLosses limits losses}. */
   public LedgerParameters withLimitedLosses(boolean limited) {
-    return new LedgerParameters(
-        members.with(LIMITS_LOSSES, limited).keepIf(LIMITS_LOSSES, limited));
+    return with(LIMITS_LOSSES, limited).keepIf(LIMITS_LOSSES, limited);
   }
 
   /** Returns whether a submitted Job has {@linkplain SubmittedInput#parameters parameters}. */
   public boolean hasUserParameters() {
-    return members.isTrue(USER_PARAMETERS);
+    return isTrue(USER_PARAMETERS);
   }
 
   /** Records whether a submitted Job has parameters, which are stored beside its spec. */
   public LedgerParameters withUserParameters(boolean has) {
-    return new LedgerParameters(members.with(USER_PARAMETERS, has).keepIf(USER_PARAMETERS, has));
+    return with(USER_PARAMETERS, has).keepIf(USER_PARAMETERS, has);
   }
 
   /** Returns how the Job reads its input. What is not stored is false, 0 or empty. */
   public InputRule input() {
-    JsonMembers input = members.object(INPUT);
+    LedgerParameters input = object(INPUT);
     return new InputRule(
         input.isTrue("cleaned"),
         (int) input.number("slots"),
         input.isTrue("updated"),
-        input.text("lineage").orElse(""),
+        input.string("lineage"),
         input.number("kept"),
-        input.text("work").orElse(""),
+        input.string("work"),
         input.isTrue("redo"),
-        new MessageMark(input.text("messageLog").orElse(""), (int) input.number("round")),
+        new MessageMark(input.string("messageLog"), (int) input.number("round")),
         input.isTrue("zones"),
         input.isTrue("strict"));
   }
@@ -197,9 +226,8 @@ public final class LedgerParameters {
   /** Sets how the Job reads its input. */
   public LedgerParameters withInput(InputRule input) {
     boolean takesMessages = input.messages().isPresent();
-    JsonMembers object =
-        members
-            .object(INPUT)
+    LedgerParameters object =
+        object(INPUT)
             .with("cleaned", input.cleaned())
             .with("slots", input.slots())
             .with("updated", input.updated())
@@ -219,31 +247,31 @@ public final class LedgerParameters {
             .keepIf("zones", input.zones())
             .with("strict", input.strict())
             .keepIf("strict", input.strict());
-    return new LedgerParameters(members.with(INPUT, object));
+    return withJson(INPUT, object.text());
   }
 
   /** Returns how the Job sorts its items, if it does. */
   public Optional<Order> order() {
-    JsonMembers order = members.object(ORDER);
-    return order
-        .text("by")
-        .map(by -> new Order(by, order.isTrue("bySize"), order.isTrue("columns")));
+    LedgerParameters order = object(ORDER);
+    return order.members.containsKey("by")
+        ? Optional.of(
+            new Order(order.string("by"), order.isTrue("bySize"), order.isTrue("columns")))
+        : Optional.empty();
   }
 
   /** Sets how the Job sorts its items. */
   public LedgerParameters withOrder(Order order) {
-    JsonMembers object =
-        members
-            .object(ORDER)
+    LedgerParameters object =
+        object(ORDER)
             .with("by", order.by())
             .with("bySize", order.bySize())
             .with("columns", order.columns());
-    return new LedgerParameters(members.with(ORDER, object));
+    return withJson(ORDER, object.text());
   }
 
   /** Returns the installation that has started the Job, if one has. */
   public Optional<Installation> installation() {
-    String[] parts = members.text(INSTALLATION).orElse("").split("/", -1);
+    String[] parts = string(INSTALLATION).split("/", -1);
     return parts.length == 3 && !parts[0].isEmpty()
         ? Optional.of(new Installation(parts[0], parts[1], parts[2]))
         : Optional.empty();
@@ -253,7 +281,61 @@ public final class LedgerParameters {
   public LedgerParameters withInstallation(Installation installation) {
     String text =
         String.join("/", installation.namespace(), installation.id(), installation.authority());
-    return new LedgerParameters(members.without(INSTALLATION).with(INSTALLATION, text));
+    return without(INSTALLATION).with(INSTALLATION, text);
+  }
+
+  private boolean isTrue(String name) {
+    return Boolean.parseBoolean(members.get(name));
+  }
+
+  private long number(String name) {
+    try {
+      return Long.parseLong(members.getOrDefault(name, "0"));
+    } catch (NumberFormatException e) {
+      throw damaged(e);
+    }
+  }
+
+  /** Returns a member's string, or an empty one if the member is missing. */
+  private String string(String name) {
+    try (JsonParser json = JSON.createParser(members.getOrDefault(name, ""))) {
+      return Objects.requireNonNullElse(json.nextTextValue(), "");
+    } catch (IOException e) {
+      throw damaged(e);
+    }
+  }
+
+  private LedgerParameters object(String name) {
+    return parse(members.getOrDefault(name, ""));
+  }
+
+  private LedgerParameters with(String name, Object scalar) {
+    return withJson(name, scalar instanceof String text ? quote(text) : scalar.toString());
+  }
+
+  private LedgerParameters withJson(String name, String json) {
+    Map<String, String> copy = new LinkedHashMap<>(members);
+    copy.put(name, json);
+    return new LedgerParameters(copy);
+  }
+
+  private LedgerParameters keepIf(String name, boolean condition) {
+    return condition ? this : without(name);
+  }
+
+  private LedgerParameters without(String name) {
+    Map<String, String> copy = new LinkedHashMap<>(members);
+    copy.remove(name);
+    return new LedgerParameters(copy);
+  }
+
+  private static String quote(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+  }
+
+  private static GleanerException damaged(Exception cause) {
+    return GleanerException.permanent(
+        "The ledger holds damaged parameters of the Job, which are not valid JSON.", cause);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.ledger.LedgerParameters.Order;
 import java.util.List;
@@ -105,20 +106,28 @@ class LedgerParametersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "p",
-        "[1]",
-        "{}",
-        "{a:1}",
-        "{\"a\"}",
-        "{\"a\":\"}",
-        "{\"a\":{}",
-        "{\"a}",
-        "{\"\\u1\":1}"
-      })
+  @ValueSource(strings = {"", "p", "[1]", "{}"})
   void aTextThatIsNoObjectHasNoMembers(String text) {
     assertThat(LedgerParameters.parse(text).identity()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{a:1}", "{\"a\"}", "{\"a\":\"}", "{\"a\":{}", "{\"a\":1", "{\"\\u1\":1}"})
+  void aDamagedObjectIsAnError(String text) {
+    assertThatThrownBy(() -> LedgerParameters.parse(text)).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void aLongCommandKeepsItsBytes() {
+    String stored =
+        LedgerParameters.ofItems("lines")
+            .withCommand(List.of("é".repeat(100_000)), true, false)
+            .withOutput("x".repeat(50_000))
+            .withInput(INPUT)
+            .text();
+
+    assertThat(LedgerParameters.parse(stored).text()).isEqualTo(stored);
+    assertThat(LedgerParameters.parse(stored).input()).isEqualTo(INPUT);
   }
 }

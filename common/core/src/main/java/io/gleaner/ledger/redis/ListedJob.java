@@ -75,7 +75,10 @@ public record ListedJob(
 
   private static Optional<LedgerSpec> spec(KeyValue<byte[], byte[]> field) {
     try {
-      return field.optional().map(LedgerBlobs::spec);
+      Optional<LedgerSpec> spec = field.optional().map(LedgerBlobs::spec);
+      // Damaged parameters must show here, and not when the list is printed.
+      spec.ifPresent(LedgerSpec::keptItems);
+      return spec;
     } catch (GleanerException e) {
       // One damaged Job must not hide the others.
       return Optional.empty();

@@ -100,8 +100,7 @@ class ReleasedSurfaceTest {
             "byte[] array()",
             "int size()",
             "String text()",
-            "boolean isUtf8()",
-            "String textOrLatin1()");
+            "boolean isUtf8()");
     assertThat(Bytes.EMPTY.size()).isZero();
     assertThat(PermanentFailure.class.getConstructor(String.class)).isNotNull();
     assertThat(PermanentFailure.class.getConstructor(String.class, Throwable.class)).isNotNull();

@@ -16,15 +16,14 @@ final class TableHeader {
   private boolean hasRows;
 
   /**
-   * Reads a header. Throws a configuration error if a name is missing or occurs twice.
-   *
-   * @param lenient whether to ignore separators at the end of the header and of rows
+   * Reads a header. Throws a configuration error if a name is missing, is not UTF-8 or occurs
+   * twice. Automatic cleaning ignores separators at the end of the header and of rows.
    */
-  TableHeader(List<Bytes> cells, long line, boolean lenient, InputReport report) {
+  TableHeader(List<Bytes> cells, long line, Cleaning cleaning, InputReport report) {
     this.report = report;
     this.line = line;
-    this.lenient = lenient;
-    this.names = names(lenient ? withoutBlankEnd(cells, 1) : cells);
+    this.lenient = cleaning.automatic();
+    this.names = names(lenient ? withoutBlankEnd(cells, 1) : cells, cleaning);
   }
 
   List<String> names() {
@@ -80,12 +79,17 @@ final class TableHeader {
     return cells.subList(0, size);
   }
 
-  private List<String> names(List<Bytes> cells) {
+  private List<String> names(List<Bytes> cells, Cleaning cleaning) {
     Map<String, Integer> numbers = new LinkedHashMap<>();
     for (Bytes cell : cells) {
       int number = numbers.size() + 1;
-      // A file from Windows may be in Latin-1, while a placeholder is always typed in UTF-8.
-      String name = cell.textOrLatin1().strip();
+      if (!cell.isUtf8() && !cleaning.latin1Header()) {
+        throw report.error(
+            line,
+            "is the header, and the name of column %s is not in UTF-8. Save the file as UTF-8, which Excel calls \"CSV UTF-8\""
+                .formatted(number));
+      }
+      String name = cleaning.columnName(cell);
       if (name.isEmpty() && number == 1 && cells.size() > 1) {
         // pandas and R write the row labels as a first column without a name.
         name = "1";

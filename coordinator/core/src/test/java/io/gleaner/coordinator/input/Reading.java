@@ -34,6 +34,7 @@ record Reading(List<String> items, List<String> notices) {
         new Cleaning(
             asked.automatic(),
             asked.skipBlankItems(),
+            asked.latin1Header(),
             asked.skipRows(),
             asked.skipBlank(),
             asked.trim(),

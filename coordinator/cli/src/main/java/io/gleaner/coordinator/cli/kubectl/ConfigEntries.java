@@ -11,6 +11,7 @@ import io.gleaner.coordinator.applied.objects.Kind;
 import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class ConfigEntries {
     }
     for (String file : envFiles) {
       List<String> lines =
-          TextEncoding.decode(ManifestFiles.bytes(file, context))
+          YamlDocuments.text(ManifestFiles.bytes(file, context))
               .orElseThrow(CommonOptions.refusal(file + " is not UTF-8 text."))
               .lines()
               .map(String::stripLeading)

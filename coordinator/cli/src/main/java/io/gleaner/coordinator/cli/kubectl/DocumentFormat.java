@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.applied.client.JsonPathTemplate;
 import io.gleaner.coordinator.applied.display.YamlText;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,7 +22,7 @@ record DocumentFormat(Function<JsonNode, String> printer) {
     }
     return switch (format) {
       case "json" -> Optional.of(new DocumentFormat(json -> json.toPrettyString() + "\n"));
-      case "yaml" -> Optional.of(new DocumentFormat(YamlText::of));
+      case "yaml" -> Optional.of(new DocumentFormat(YamlDocuments::write));
       default -> Optional.empty();
     };
   }

@@ -90,7 +90,7 @@ public final class ManifestReader {
       }
     }
     if (findings.count() > 0) {
-      TextEncoding.decode(file).ifPresent(text -> SyntaxErrors.reportNoBreakSpace(text, findings));
+      YamlDocuments.text(file).ifPresent(text -> SyntaxErrors.reportNoBreakSpace(text, findings));
     }
     if (objects.isEmpty() && findings.count() == 0) {
       findings.problem(Position.START, "", "there is nothing in the file to apply.");

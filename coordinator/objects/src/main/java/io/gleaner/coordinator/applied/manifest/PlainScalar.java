@@ -26,6 +26,10 @@ final class PlainScalar {
   private static final Pattern FLOAT =
       Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]{1,3})?");
 
+  /** The times, special numbers and keys of YAML 1.1, which only other programs read as such. */
+  private static final Pattern OTHER_TYPES =
+      Pattern.compile("[-+]?[0-9][-+0-9:._ TtZ]*|[-+]?\\.(?i:inf|nan)|<<|=");
+
   /**
    * Longer values are treated as strings, because no real number is that long and parsing it would
    * be slow.
@@ -75,6 +79,18 @@ final class PlainScalar {
       return JSON.numberNode(value.intValue());
     }
     return bits < Long.SIZE ? JSON.numberNode(value.longValue()) : JSON.numberNode(value);
+  }
+
+  /**
+   * Returns the tag that some reader would give an unquoted text. A string is written in quotes
+   * unless this is the tag of strings.
+   */
+  static Tag tagWhenWritten(String text) {
+    Tag tag = tag(of(text));
+    if (tag.equals(Tag.STR)) {
+      return OTHER_TYPES.matcher(text).matches() ? Tag.FLOAT : tag;
+    }
+    return tag.equals(Tag.INT) && text.contains(".") ? Tag.FLOAT : tag;
   }
 
   /** Returns the YAML tag for the type of a value. */

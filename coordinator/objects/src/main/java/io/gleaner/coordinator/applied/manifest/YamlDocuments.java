@@ -1,10 +1,15 @@
 package io.gleaner.coordinator.applied.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.gleaner.coordinator.applied.manifest.Findings.Position;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.common.NonPrintableStyle;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -31,9 +42,11 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.representer.StandardRepresenter;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
+import org.snakeyaml.engine.v2.schema.JsonSchema;
 
 /** Parses a YAML or JSON file into documents whose fields know their line and column. */
 public final class YamlDocuments {
@@ -95,7 +108,7 @@ public final class YamlDocuments {
       findings.problem(Position.START, "", large.formatted(MOST_BYTES >> 20));
       return List.of();
     }
-    String text = TextEncoding.decode(file).orElse(null);
+    String text = text(file).orElse(null);
     if (text == null) {
       findings.problem(Position.START, "", "the file is not in UTF-8. Save it as UTF-8.");
       return List.of();
@@ -121,6 +134,48 @@ public final class YamlDocuments {
       findings.problem(reader.lastRead, "", SyntaxErrors.explain(e, text, reader.lastRead));
     }
     return reader.documents;
+  }
+
+  /**
+   * Decodes a file by YAML's rules, which suit what editors and PowerShell save: it is UTF-8 unless
+   * a byte order mark says otherwise. Returns empty if the file is not valid in that encoding.
+   */
+  public static Optional<String> text(byte[] file) {
+    try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(file))) {
+      return Optional.of(reader.readAllAsString());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a value as one document in kubectl's style: in blocks, and with sorted fields. */
+  public static String write(JsonNode json) {
+    DumpSettings settings =
+        DumpSettings.builder()
+            .setDefaultFlowStyle(FlowStyle.BLOCK)
+            .setSplitLines(false)
+            .setNonPrintableStyle(NonPrintableStyle.ESCAPE)
+            .setSchema(
+                new JsonSchema() {
+                  @Override
+                  public ScalarResolver getScalarResolver() {
+                    return (text, plain) -> plain ? PlainScalar.tagWhenWritten(text) : Tag.STR;
+                  }
+                })
+            .build();
+    ObjectMapper sorting =
+        new ObjectMapper()
+            .registerModule(new SimpleModule().addAbstractTypeMapping(Map.class, TreeMap.class));
+    StandardRepresenter quotingLines =
+        new StandardRepresenter(settings) {
+          @Override
+          protected Node representScalar(Tag tag, String value, ScalarStyle style) {
+            // The library writes a block of lines that it cannot read back if one has U+0085.
+            return super.representScalar(
+                tag, value, style == ScalarStyle.LITERAL ? ScalarStyle.DOUBLE_QUOTED : style);
+          }
+        };
+    return new Dump(settings, quotingLines).dumpToString(sorting.convertValue(json, Object.class));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.applied.objects.WorkerRecord.PodPhase;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -166,18 +167,18 @@ class GetTablesTest {
 
   @Test
   void an_object_is_shown_as_yaml_without_what_only_the_controller_needs() {
-    assertThat(YamlText.of(ObjectJson.of(Examples.pi())))
+    assertThat(YamlDocuments.write(ObjectJson.of(Examples.pi())))
         .startsWith(
             """
             apiVersion: batch/v1
             kind: Job
             metadata:
-              creationTimestamp: "2026-03-02T10:28:30Z"
+              creationTimestamp: '2026-03-02T10:28:30Z'
               generation: 1
               labels:
                 a: b
               name: pi
-              resourceVersion: "7"
+              resourceVersion: '7'
               uid: uid-pi
             spec:
               backoffLimit: 4
@@ -186,9 +187,9 @@ class GetTablesTest {
                   containers:
                   - command:
                     - perl
-                    - "-wle"
-                    - "print 3"
-                    image: "perl:5.34.0"
+                    - -wle
+                    - print 3
+                    image: perl:5.34.0
                     name: pi
             """)
         .doesNotContain("settled");

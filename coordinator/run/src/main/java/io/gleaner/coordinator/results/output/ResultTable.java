@@ -545,7 +545,7 @@ public final class ResultTable {
      * Converts bytes to a cell. NUL characters are replaced, because many CSV readers reject them.
      */
     private static String cell(Bytes text) {
-      return text.textOrLatin1().replace('\0', '\uFFFD');
+      return text.text().replace('\0', '\uFFFD');
     }
   }
 }

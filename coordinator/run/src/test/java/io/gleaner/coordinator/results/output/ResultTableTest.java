@@ -254,7 +254,7 @@ class ResultTableTest {
   void anyBytesBecomeText() throws IOException {
     Bytes some = Bytes.wrap(new byte[] {'a', 0, -1, '\r'});
     assertThat(table(ItemResults.done(0, some, some)))
-        .isEqualTo(EMPTY + "1,done,0,0.012,,\"a\uFFFDÿ\r\",\"a\uFFFDÿ\r\"\n");
+        .isEqualTo(EMPTY + "1,done,0,0.012,,\"a\uFFFD\uFFFD\r\",\"a\uFFFD\uFFFD\r\"\n");
   }
 
   @Test

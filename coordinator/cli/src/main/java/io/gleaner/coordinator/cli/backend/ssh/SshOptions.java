@@ -15,9 +15,10 @@ import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerProgram;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.failure.GleanerException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,10 +128,9 @@ public final class SshOptions implements BackendOptions {
 
   private static String read(Path file) {
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      // Host names are ASCII, so an unknown encoding can only affect comments.
-      return TextEncoding.decode(bytes)
-          .orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1));
+      return YamlDocuments.text(Files.readAllBytes(file))
+          .orElseThrow(
+              () -> GleanerException.configuration(file + " is not in UTF-8. Save it as UTF-8."));
     } catch (IOException e) {
       throw FileErrors.opening(file, e);
     }
