@@ -70,7 +70,7 @@ start_engines() {
   require software
 }
 
-# Builds the previous release, whose workers some tests use. Without its commit, as in a shallow clone, they do without it.
+# Builds the previous release, whose workers and replicas some tests use. Without its commit, as in a shallow clone, they do without it.
 use_previous_release() {
   local commit=3048c3af sources
   local folder=$PWD/.gleaner/previous-$commit

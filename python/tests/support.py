@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -11,16 +12,39 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from gleaner._driver import _program
+from gleaner._driver import _program, _run
 
 ROOT = Path(__file__).parent.parent.parent
 TIMEOUT = 400
+_SLOT_ADAPTER = """
+    class Slot(Slot):
+        unfit = None
+
+        def __init__(self, path, loop):
+            super().__init__(path)
+
+        def exit_code(self, error):
+            return None
+"""
 
 
 def write(name: str, source: str) -> str:
     Path(name).parent.mkdir(parents=True, exist_ok=True)
     Path(name).write_text(textwrap.dedent(source))
     return name
+
+
+def unpack_release(name: str) -> None:
+    """Unpacks an earlier package into the folder ``release``, so that it can store a Job.
+
+    The program refuses such a package, so it is given today's protocol number and today's interface
+    to the runner. Neither affects what it stores.
+    """
+    shutil.unpack_archive(Path(__file__).parent / f"releases/{name}.zip", "release")
+    for file in Path("release").rglob("*.py"):
+        file.write_text(file.read_text().replace('f"--client=', f'f"--client={_run.PROTOCOL}:'))
+    with open("release/gleaner/_slot.py", "a") as slot:
+        slot.write(textwrap.dedent(_SLOT_ADAPTER))
 
 
 def output(*words: str, code: int = 0, stdin: str = "", **env: str) -> str:

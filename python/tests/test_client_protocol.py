@@ -14,15 +14,15 @@ from typing import IO
 import pytest
 from support import TIMEOUT, command, write
 
-from gleaner._driver import _program
+from gleaner._driver import _program, _run
 
 SLOT = """
     import os
 
     class Slot:
-        max_items = None
+        max_items = unfit = None
 
-        def __init__(self, folder):
+        def __init__(self, folder, loop):
             pass
 
         def call(self, item):
@@ -32,6 +32,9 @@ SLOT = """
 
         def failure(self, error):
             return b"e" * error.args[0], False
+
+        def exit_code(self, error):
+            return None
 """
 
 
@@ -45,7 +48,8 @@ def arguments(job: str, *options: str) -> list[str]:
 
 
 def start(name: str, *words: str) -> subprocess.Popen[bytes]:
-    line, pipe = [_program.locate(), name, f"--client={os.getpid()}", *words], subprocess.PIPE
+    client = f"--client={_run.PROTOCOL}:{os.getpid()}"
+    line, pipe = [_program.locate(), name, client, *words], subprocess.PIPE
     return subprocess.Popen(line, stdin=pipe, stdout=pipe, stderr=pipe)
 
 

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import asyncio
 import ctypes
 import json
 import os
@@ -129,7 +130,7 @@ def test_another_python_version_is_refused_before_anything_is_unpickled() -> Non
     manifest = {"python": "cpython 3.4", "python_advice": _interpreter.python_advice({})}
     Path("task.json").write_text(json.dumps(manifest))
     with pytest.raises(gleaner.GleanerError, match=r"comes from cpython 3.4.*python=.*software="):
-        _slot.Slot(".")
+        _slot.Slot(".", asyncio.new_event_loop)
 
 
 def test_what_cannot_be_pickled_is_named() -> None:

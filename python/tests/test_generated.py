@@ -7,7 +7,7 @@ import textwrap
 from pathlib import Path
 
 import pytest
-from support import notes, output, script, write
+from support import notes, output, script, unpack_release, write
 
 # Each defines use(). The numbers 11 and 12 are in a field, and in a method or a function.
 SOURCES = {
@@ -128,7 +128,7 @@ def test_an_unchanged_script_repeats_no_call(library: str, job: str) -> None:
 @pytest.mark.usefixtures("stand_in")
 def test_fingerprints_that_a_release_has_stored_still_match(job: str) -> None:
     source = source_for("attrs") + BOTH_WAYS
-    shutil.unpack_archive(Path(__file__).parent / "releases/0.4.0.zip", "release")
+    unpack_release("0.4.0")
     file = write("script.py", source)
     output(sys.executable, file, job, PYTHONPATH="release", PYTHONHASHSEED="0")
     assert script(source, job) == "1 2 3\n"

@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from support import notes, output, script, write
+from support import notes, output, script, unpack_release, write
 
 from gleaner._code import _format1
 from gleaner._code._fingerprint import Fingerprinter, ItemFingerprinter
@@ -63,9 +63,15 @@ each_release = pytest.mark.parametrize(
 
 
 def store_with(release: str, source: str, job: str) -> str:
-    shutil.unpack_archive(Path(__file__).parent / f"releases/{release}.zip", "release")
+    unpack_release(release)
     write("model.py", "SCALE = 10")
     return output(sys.executable, write("script.py", source), job, "error", PYTHONPATH="release")
+
+
+def test_an_earlier_package_is_told_to_upgrade(job: str) -> None:
+    shutil.unpack_archive(Path(__file__).parent / "releases/0.6.0.zip", "release")
+    file = write("script.py", "import gleaner, sys; list(gleaner.map(abs, [1], job=sys.argv[1]))")
+    assert "Upgrade both" in output(sys.executable, file, job, code=1, PYTHONPATH="release")
 
 
 @each_release

@@ -15,7 +15,7 @@ from ._options import WAIT_EXIT_CODE
 from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
 from ._wire import _failures, _items
 from ._wire._items import Files
-from ._worker._coroutines import own_loop, run_without_loop
+from ._worker._coroutines import run_without_loop
 from ._worker._generators import Generators
 from ._worker._script import Script
 
@@ -33,10 +33,7 @@ MAPPED = b"*"
 class Slot:
     """Calls the function for items. The class ``Task`` in runner.py describes its methods."""
 
-    TAKES_LOOP = True
-    """Tells the runner to pass the function that returns the event loop of this process."""
-
-    def __init__(self, path: str, loop: Callable[[], AbstractEventLoop] = own_loop) -> None:
+    def __init__(self, path: str, loop: Callable[[], AbstractEventLoop]) -> None:
         self.loop = loop
         script = self._script = Script(Path(path))
         self._scope = script.scope

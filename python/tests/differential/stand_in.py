@@ -4,6 +4,7 @@ It passes items to the package's real Slot, and returns the stored results when 
 exits with a traceback if an item fails. Only the real program can describe the work.
 """
 
+import asyncio
 import base64
 import functools
 import importlib
@@ -30,7 +31,7 @@ def slot():
     for file in values("--client-env"):
         os.environ.update(it.split("=", 1) for it in Path(file).read_text().split("\0") if it)
     sys.path[0] = f"{task}/library"
-    return importlib.import_module("gleaner._slot").Slot(task)
+    return importlib.import_module("gleaner._slot").Slot(task, functools.cache(asyncio.new_event_loop))
 
 
 def result_of(index: int, item: bytes) -> bytes:

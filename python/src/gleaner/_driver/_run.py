@@ -18,6 +18,9 @@ from .._wire._failures import Failure
 from . import _display, _program
 from ._messages import Messages, Watcher
 
+PROTOCOL = 2
+"""The program refuses any other number than its own, which ClientProtocol.java has."""
+
 _HEADER = struct.Struct(">qqii")
 _END_OF_INPUT = b"\x04"
 _BUFFER_BYTES = 1 << 16
@@ -66,7 +69,7 @@ class Run:
         self._has_suggested = False
         self._cause: BaseException | None = None
         self._input_lock = threading.Lock()
-        client = [f"--client={os.getpid()}", *(["--line-buffer"] if show_output else [])]
+        client = [f"--client={PROTOCOL}:{os.getpid()}", *(["--line-buffer"] if show_output else [])]
         self._process = subprocess.Popen(
             _program.line(command, *client, *arguments),
             bufsize=0,

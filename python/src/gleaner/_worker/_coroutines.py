@@ -2,22 +2,10 @@
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Coroutine
-from typing import TYPE_CHECKING, Any, TypeVar, cast
-
-if TYPE_CHECKING:
-    from asyncio import AbstractEventLoop
+from typing import Any, TypeVar, cast
 
 T = TypeVar("T")
-
-
-@functools.cache
-def own_loop() -> AbstractEventLoop:
-    """Stands in for the runner's loop, which the runners before 0.6.0 do not pass."""
-    import asyncio  # This import would slow every start.
-
-    return asyncio.new_event_loop()
 
 
 def run_without_loop(coroutine: Coroutine[Any, Any, T]) -> T:

@@ -1,4 +1,4 @@
-/** Threads, uncaught errors and packaged files, which every part of Gleaner needs. */
+/** Threads, uncaught errors, digests and packaged files, which every part of Gleaner needs. */
 @NullMarked
 package io.gleaner.jvm;
 

@@ -14,13 +14,18 @@ import java.util.stream.Stream;
  * one, a bounded part per call, and records its progress in the ledger. Any process can therefore
  * finish a step that another one began, and several can work on it at once.
  *
+ * <p>This is also the one check that keeps the processes of different releases from sharing a Job.
+ * Each release refuses the layouts above its own, and no Job is upgraded while an older one uses
+ * it.
+ *
  * <p>To change the layout, raise {@link StoredJob#CURRENT_LAYOUT} and {@link
  * StoredJob#SUBMITTED_LAYOUT} above both, also in {@code lib/job.lua}, and add a script to {@link
  * #STEPS}.
  */
 final class LedgerUpgrade {
   /** Maps each older layout that a release has written to the script that upgrades it. */
-  private static final Map<Long, String> STEPS = Map.of(0L, "upgrade-from-0.lua");
+  private static final Map<Long, String> STEPS =
+      Map.of(0L, "upgrade-from-0.lua", 8L, "upgrade-from-8.lua");
 
   private static final String KEYS =
       "job dead histories results heads workers grants upgrade hints upgraders";
@@ -69,9 +74,9 @@ final class LedgerUpgrade {
   void run() {
     Optional<StoredJob> found = StoredJob.read(link);
     boolean older = found.filter(StoredJob::isOlder).isPresent();
-    if (older) {
+    if (found.filter(StoredJob::needsUpgrade).isPresent()) {
       link.await(link.listen("upgraders", message -> {}, () -> {}));
-      while (found.filter(StoredJob::isOlder).isPresent()) {
+      while (found.filter(StoredJob::needsUpgrade).isPresent()) {
         step(found.get().layout());
         found = StoredJob.read(link);
       }
@@ -90,7 +95,7 @@ final class LedgerUpgrade {
         ("Job %s was stored by a newer version of Gleaner, and this version cannot read it (layout"
                 + " %s; this version knows up to %s). Nothing was changed. Upgrade Gleaner, or choose"
                 + " another name with --job.")
-            .formatted(job, stored.layout(), StoredJob.SUBMITTED_LAYOUT));
+            .formatted(job, stored.layout(), StoredJob.CURRENT_LAYOUT));
   }
 
   /**
@@ -171,7 +176,7 @@ final class LedgerUpgrade {
   private GleanerException inUse(String evidence) {
     return GleanerException.configuration(
         ("Job %s is still in use by an older version of Gleaner: %s. Nothing was changed. Stop that"
-                + " version's workers and coordinator, or let them finish, and try again."
+                + " version's workers and coordinator, or let them finish. Then upgrade them, and try again."
                 + SEE_DOCS)
             .formatted(job, evidence));
   }

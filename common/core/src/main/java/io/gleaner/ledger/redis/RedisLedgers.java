@@ -105,6 +105,12 @@ public final class RedisLedgers implements AutoCloseable {
     return upgraded(job, RedisKeyspace.connect(uri, job, clientName), alone, listener);
   }
 
+  /** Connects to the ledger of a Job without upgrading it, for a caller that only reads. */
+  public static RedisLedger connectToRead(URI uri, String job, String clientName) {
+    RedisKeyspace keys = RedisKeyspace.connect(ServerUri.fixed(uri), job, clientName);
+    return new RedisLedger(job, "", keys.link(), keys::close);
+  }
+
   /** Reads the basic facts of a Job of any version without changing it; empty if there is none. */
   public static Optional<StoredJob> peek(URI uri, String job, String clientName) {
     try (RedisKeyspace keys = RedisKeyspace.connect(ServerUri.fixed(uri), job, clientName)) {

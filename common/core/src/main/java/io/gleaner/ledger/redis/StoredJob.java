@@ -28,23 +28,33 @@ public record StoredJob(
     long openedAt,
     boolean attended,
     OptionalLong deliveredBeforeUpgrade) {
-  /** The layout that this version reads and writes. {@code lib/job.lua} has the same number. */
-  public static final int CURRENT_LAYOUT = 8;
+  /** The layout of a new Job that is not submitted. {@code lib/job.lua} has the same numbers. */
+  public static final int CURRENT_LAYOUT = 11;
 
   /**
-   * The layout of a new submitted Job, which releases up to 0.7.0 refuse as that of a newer one.
-   * Those that 0.7.0 has submitted keep layout 9.
+   * The layout of a new submitted Job. Those that 0.7.0 has submitted keep layout 9, which is the
+   * highest that 0.7.0 accepts, so that its replicas can go on serving them.
    */
   public static final int SUBMITTED_LAYOUT = 10;
 
+  /**
+   * The layout of the other Jobs up to 0.7.0, which differs from the current one only in number.
+   */
+  private static final int OLDEST_READABLE_LAYOUT = 8;
+
   /** Returns true if a newer version of Gleaner stored the Job, so that this one cannot open it. */
   public boolean isNewer() {
-    return layout > SUBMITTED_LAYOUT;
+    return layout > CURRENT_LAYOUT;
   }
 
-  /** Returns true if the Job must be upgraded before this version can use it. */
+  /** Returns true if the Job must be upgraded before this version can read it. */
   public boolean isOlder() {
-    return layout < CURRENT_LAYOUT;
+    return layout < OLDEST_READABLE_LAYOUT;
+  }
+
+  /** Returns true if the Job must be upgraded before this version works on it. */
+  boolean needsUpgrade() {
+    return layout <= OLDEST_READABLE_LAYOUT;
   }
 
   /** Reads the Job whose keys a connection uses; empty if there is none. */

@@ -13,7 +13,7 @@ public interface UpgradeListener {
   /**
    * Receives the Job, which is now in the current layout. Not called if there is no such Job.
    *
-   * @param upgraded true if the Job was in an older layout when this connection was made
+   * @param upgraded true if the Job's data was in an older format when this connection was made
    */
   default void found(StoredJob job, boolean upgraded) {}
 }

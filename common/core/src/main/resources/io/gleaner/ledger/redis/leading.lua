@@ -307,7 +307,7 @@ function requests.Retry()
       else
         redis.call('HSET', Keys.REPUBLISH, index, body)
       end
-      Histories.forget(index) -- A worker of an earlier release leaves the item's waits behind.
+      Histories.forget(index) -- A Job of an earlier release may still have the item's waits.
       -- Record the Job's latest token, so that a holder of an older grant cannot regain the item after a Redis restart.
       Histories.put(index, Histories.NONE, {token = Decimal.of(Job.lastToken)})
       moved[#moved + 1] = tonumber(index)

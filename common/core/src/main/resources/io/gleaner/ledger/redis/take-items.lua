@@ -213,7 +213,7 @@ local function nextEntry()
     local first = firsts[nextFirst] and ReadyItems.parse(firsts[nextFirst])
     if first and (#candidates == 0 or isLater(candidates[#candidates], first)) then
       first.skipped, nextFirst = 0, nextFirst + 1
-      if ReadyItems.confirm(first.member) and not Backlog.removeIfEnded(first) then
+      if not Backlog.removeIfEnded(first) then
         return first
       end
       advance(first, 0)

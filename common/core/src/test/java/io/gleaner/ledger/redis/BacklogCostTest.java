@@ -101,22 +101,6 @@ class BacklogCostTest {
         .isLessThan(3 * CLASSES + 40);
   }
 
-  @Test
-  void anItemThatAnEarlierReleaseHasTakenIsNotAssignedFromTheCache() {
-    poll(0);
-    redis.zrem(KEY + "ready", redis.hget(KEY + "backlog", "0"));
-
-    assertThat(take(1, List.of())).containsExactly(1L);
-  }
-
-  @Test
-  void theCachesExpireBecauseEarlierReleasesDoNotUpdateThem() {
-    take(0, List.of());
-
-    // Redis answers -1 for a key that never expires.
-    assertThat(List.of(redis.ttl(KEY + "firsts"), redis.ttl(KEY + "largest"))).doesNotContain(-1L);
-  }
-
   /** Sends the poll of a worker that is full with an item that has overtaken all others. */
   private void poll(int worker) {
     long index = (long) ITEMS + worker;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerContract;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.SubmissionTraffic;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
@@ -54,6 +55,16 @@ abstract class RedisLedgerContract extends LedgerContract {
     assertThat(redis.hget(keys.named("job"), "layout".getBytes(StandardCharsets.US_ASCII)))
         .asString(StandardCharsets.US_ASCII)
         .isEqualTo("10");
+  }
+
+  @Test
+  void anyOtherJobHasALayoutThatEarlierReleasesRefuse() {
+    try (Ledger ledger = connect()) {
+      ledger.send(new LedgerRequest.Open("uid", Specs.of("{}"))).toCompletableFuture().join();
+    }
+    assertThat(redis.hget(keys.named("job"), "layout".getBytes(StandardCharsets.US_ASCII)))
+        .asString(StandardCharsets.US_ASCII)
+        .isEqualTo("11");
   }
 
   @Override

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /**
- * Fails when something that a release offered disappears. Add to the lists at a release, and never
- * remove anything from them.
+ * Fails when something that the manual of 0.7.0 documents disappears. Bring the lists up to date at
+ * each release. Remove an entry only together with an upgrade step in the changelog.
  */
 @Timeout(120)
 class ReleasedSurfaceTest {

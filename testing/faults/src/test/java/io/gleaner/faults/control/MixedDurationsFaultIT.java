@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs items of 1 to 100 ms and a few of 20 s on RabbitMQ, while workers and Redis are killed. The
- * workers with 8 slots commit their chunks in parts. If GLEANER_TEST_OLD_PROGRAM names an earlier
- * release's launcher, one worker is of that release.
+ * workers with 8 slots commit their chunks in parts.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MixedDurationsFaultIT extends SeparateWorkers {
@@ -64,14 +63,13 @@ class MixedDurationsFaultIT extends SeparateWorkers {
                   servers.brokerUri("127.0.0.1:" + servers.broker().port()),
                   servers.ledgerUri("127.0.0.1:" + servers.ledger().port())));
       Process fill = start("sh servers gleaner fill --job j -a items --follow", "fill");
-      String release = System.getenv("GLEANER_TEST_OLD_PROGRAM");
-      Process old = worker(release == null ? "gleaner" : "'" + release + "'", SLOTS[0]);
+      Process neverKilled = worker(SLOTS[0]);
       List<Process> workers = new ArrayList<>();
-      IntStream.of(SLOTS).forEach(slots -> workers.add(worker("gleaner", slots)));
+      IntStream.of(SLOTS).forEach(slots -> workers.add(worker(slots)));
       for (int kill = 0; kill < KILLS; kill++) {
         awaitLines("ran", "", ITEMS * (2 * kill + 1) / (2 * KILLS + 2));
         workers.get(kill).destroyForcibly();
-        workers.set(kill, worker("gleaner", SLOTS[kill]));
+        workers.set(kill, worker(SLOTS[kill]));
         if (kill == 1) {
           awaitLines("ran", "", ITEMS / 2);
           servers.ledger().kill();
@@ -80,7 +78,7 @@ class MixedDurationsFaultIT extends SeparateWorkers {
       }
 
       assertThat(exit(fill)).as(() -> text("fill")).isZero();
-      workers.add(old);
+      workers.add(neverKilled);
       workers.forEach(each -> assertThat(exit(each)).as(() -> text("workers")).isZero());
       assertThat(exit(start("sh servers gleaner results j", "results"))).isZero();
     }
@@ -94,10 +92,10 @@ class MixedDurationsFaultIT extends SeparateWorkers {
     assertNoOverlap();
   }
 
-  private Process worker(String program, int slots) {
+  private Process worker(int slots) {
     String line =
-        "sh servers %s worker --job j --await-servers 1m -c %s --handler-classpath classes --handler Task";
-    return start(line.formatted(program, slots), "workers");
+        "sh servers gleaner worker --job j --await-servers 1m -c %s --handler-classpath classes --handler Task";
+    return start(line.formatted(slots), "workers");
   }
 
   private void assertNoOverlap() {

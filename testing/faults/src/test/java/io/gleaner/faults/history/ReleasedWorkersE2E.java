@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that this version puts in place the outputs of an earlier release's workers.
+ * Tests that an earlier release's workers are refused, and that the outputs which they have left
+ * are put in place.
  *
  * <p>It is skipped unless {@code GLEANER_TEST_OLD_PROGRAM} names that release's launcher.
  */
@@ -34,10 +35,21 @@ class ReleasedWorkersE2E {
 
   @TempDir private Path folder;
 
-  @ParameterizedTest(name = "worker option \"{0}\"")
-  @ValueSource(strings = {"", "--send-output"})
-  void aNewCollectorFollowsOldWorkers(String send) throws IOException {
-    assertAllInPlace(send, "\"$NEW\" fill --job \"$JOB\" -a list --follow & old_worker; wait $!");
+  @ParameterizedTest(name = "filled by {0}")
+  @ValueSource(strings = {"$NEW", "$OLD"})
+  void anOldWorkerIsToldToUpgradeOnceThisVersionHasOpenedTheJob(String filler) throws IOException {
+    assertAllInPlace(
+        "",
+        """
+        "%s" fill --job "$JOB" -a list
+        "$NEW" status "$JOB"
+        old_worker 2>refusal || echo "exit code $?" >>refusal
+        "$NEW" worker --job "$JOB" --output 'out/{}' -- sh work.sh {} {output}
+        "$NEW" results "$JOB"
+        """
+            .formatted(filler));
+
+    assertThat(folder.resolve("refusal")).content().contains("Upgrade Gleaner", "exit code 2");
   }
 
   @ParameterizedTest(name = "worker option \"{0}\"")

@@ -1,7 +1,7 @@
 -- Sorted sets that are computed from other keys in order to spare requests a search. All their scores are 0.
 --
--- The scripts keep a cache exact, so the model has none. Earlier releases neither update nor delete it, which is why it
--- expires after a few seconds and is then computed again.
+-- The scripts keep a cache exact, so the model has none. It expires after a few seconds, and is computed again when a
+-- request needs it.
 local Bulk = include('bulk')
 
 local Caches = {}

@@ -22,7 +22,7 @@ end
 
 local HOST = '>i4i4i4BBi8i8I4c0'
 local NEW_HOST = struct.pack(HOST, 0, 0, 0, 0, 0, 0, 0, 0, '')
--- This follows the record of an accused host. Releases before 0.3.0 ignore it, and drop it when they write the record.
+-- This follows the record of an accused host. Records that releases before 0.3.0 have written lack it.
 local ACCUSATION = '>i8i8'
 local hostRecords = {}
 

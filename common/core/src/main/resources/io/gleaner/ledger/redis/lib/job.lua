@@ -7,7 +7,9 @@ local Keys = include('keys')
 
 local Job = {}
 
-local LAYOUT = 8 -- the version of the stored format; a Job with another number, or none, belongs to another release
+-- The layout is the version of the stored format, and keeps other releases from a Job (see StoredJob). Layout 8 has the
+-- same fields as LAYOUT, so a reader need not upgrade it.
+local LAYOUT, OLDEST_LAYOUT = 11, 8
 
 -- A submitted Job also has the fields of submission.lua. One of 0.7.0 keeps its layout, so that the replicas of that
 -- release can go on serving it. It has no parameters, list or schedule, and any worker may handle its end.
@@ -35,7 +37,7 @@ Job.draining, Job.failureLimit, Job.expectedUntil = Job.draining or 0, Job.failu
 Job.limitsLosses, Job.debtPaidAt = Job.limitsLosses or 0, Job.debtPaidAt or 0
 Job.continuations = Job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
 Job.hasList = Job.hasList or 0
-if Job.uid and not (Job.layout and Job.layout >= LAYOUT and Job.layout <= Job.SUBMITTED_LAYOUT) then
+if Job.uid and not (Job.layout and Job.layout >= OLDEST_LAYOUT and Job.layout <= LAYOUT) then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end
 

@@ -56,7 +56,7 @@ Keys.OFFERS = KEYS[22]
 
 -- Sorted set with all scores 0: "solo INDEX" for each item that waits by itself, "away INDEX" for each that has given
 -- way to others, and "stuck INDEX" for each that has asked to wait twice since the last success (see waits.lua).
--- Releases up to 0.5.0 do not remove the items that they end.
+-- A Job that a worker up to 0.5.0 has worked on may also list items that have ended.
 Keys.WAITERS = KEYS[29]
 -- Hash: index -> body of each unfinished item of a Job that keeps its list in the ledger, unless FOUND has it.
 Keys.LIST = KEYS[30]

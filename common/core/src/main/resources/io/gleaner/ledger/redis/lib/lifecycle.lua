@@ -54,8 +54,8 @@ function Lifecycle.createdAt()
   return tonumber(redis.call('HGET', Keys.JOB, 'createdAt')) or Job.openedAt
 end
 
--- Returns when the Job ended, or 0 if it is active or the time is unknown. The scripts of 0.6.0 neither store the time
--- nor clear it when they reopen the Job.
+-- Returns when the Job ended, or 0 if it is active or the time is unknown. A Job that 0.6.0 has ended or reopened
+-- has no time, or that of an earlier end.
 function Lifecycle.endedAt()
   local at = Job.hasEnded() and Job.endedAt or 0
   return at >= Job.openedAt and at or 0

@@ -70,7 +70,7 @@ function ReadyItems.firstsByClass()
   return firsts
 end
 
--- Returns the first member of each class in the order of the ranks. Each must pass ReadyItems.confirm before its use.
+-- Returns the first member of each class in the order of the ranks.
 function ReadyItems.firstsByRank()
   local firsts = redis.call('ZRANGEBYLEX', FIRSTS, '-', '+')
   if #firsts == 0 then
@@ -86,15 +86,6 @@ function ReadyItems.firstsByRank()
     firsts[i] = string.sub(firsts[i], PREFIX_LENGTH + 1)
   end
   return firsts
-end
-
--- Returns true if a member is ready. Otherwise an earlier release has taken it, and the cache is discarded.
-function ReadyItems.confirm(member)
-  local isReady = redis.call('ZLEXCOUNT', READY, '[' .. member, '[' .. member) == 1
-  if not isReady then
-    redis.call('DEL', FIRSTS)
-  end
-  return isReady
 end
 
 function ReadyItems.countOf(class)

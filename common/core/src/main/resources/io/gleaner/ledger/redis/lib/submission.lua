@@ -7,7 +7,7 @@ local Keys = include('keys')
 
 local Submission = {}
 
-Submission.exists = Job.uid and Job.layout >= Job.FIRST_SUBMITTED_LAYOUT
+Submission.exists = Job.layout == Job.FIRST_SUBMITTED_LAYOUT or Job.layout == Job.SUBMITTED_LAYOUT
 
 local queues, retired, deleting, keepMillis, generation, holder, claimedUntil, failures, claimedAt, error, offered =
   unpack(Submission.exists and redis.call(

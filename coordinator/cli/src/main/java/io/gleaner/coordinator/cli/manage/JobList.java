@@ -246,7 +246,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         return stored.map(JobList::seen);
       }
       try (RedisLedger ledger =
-          RedisLedgers.connect(servers.ledger(), job.value(), "gleaner-status-" + job)) {
+          RedisLedgers.connectToRead(servers.ledger(), job.value(), "gleaner-status-" + job)) {
         return ledger
             .summary()
             .map(it -> LaterRound.include(ledger.streams(), it).toCompletableFuture().join())

@@ -140,12 +140,11 @@ final class Monitor implements AutoCloseable {
 
   private void scan() {
     JobListing listing = servers.ledgers().scan();
-    long now = System.currentTimeMillis();
     Map<String, MonitoredJob> found = new HashMap<>();
     listing
         .jobs()
         .forEach((name, job) -> {
-          found.put(name, MonitoredJob.of(name, job).following(jobs.get(name), now));
+          found.put(name, MonitoredJob.of(name, job));
           if (job.spec().isPresent() && job.stored().phase() == Phase.ACTIVE) {
             wanted.add(name);
           }
@@ -191,9 +190,7 @@ final class Monitor implements AutoCloseable {
       unfollow(name);
       job = servers.read(name).map(this::startFollowing).flatMap(FollowedJob::read);
     }
-    job.ifPresentOrElse(
-        seen -> jobs.put(name, seen.following(jobs.get(name), System.currentTimeMillis())),
-        () -> jobs.remove(name));
+    job.ifPresentOrElse(seen -> jobs.put(name, seen), () -> jobs.remove(name));
   }
 
   private FollowedJob startFollowing(JobSnapshot job) {

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One Job as the monitor has last seen it.
@@ -97,29 +96,5 @@ record MonitoredJob(
 
   boolean needsAttention() {
     return hasFailures() || standstill().filter(cause -> !HARMLESS.contains(cause)).isPresent();
-  }
-
-  /**
-   * Supplies the time of the end for a Job that a process of 0.6.0 has ended, which stores none. It
-   * is the time at which the monitor first saw that end.
-   *
-   * @param before the Job of this name as it was last seen
-   */
-  MonitoredJob following(@Nullable MonitoredJob before, long now) {
-    if (!ended() || figures.endedAt() > 0 || before == null) {
-      return this;
-    }
-    boolean wasEnded = before.ended() && before.createdAt == createdAt;
-    JobFigures timed =
-        new JobFigures(
-            name(),
-            figures.phase(),
-            figures.cancelled(),
-            figures.total(),
-            figures.done(),
-            figures.failed(),
-            wasEnded ? before.figures.endedAt() : now);
-    return new MonitoredJob(
-        timed, status, reason, kept, createdAt, perSecond, watched, isOtherVersion);
   }
 }

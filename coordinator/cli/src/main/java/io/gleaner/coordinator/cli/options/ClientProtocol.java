@@ -19,11 +19,22 @@ import java.time.Duration;
  */
 final class ClientProtocol {
 
+  /** Raise this, and {@code PROTOCOL} in the package, when a release changes what they exchange. */
+  private static final int VERSION = 2;
+
   private static final byte END_OF_INPUT = 4;
   private static final int HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   private ClientProtocol() {}
+
+  /** Returns the pid in the value of {@code --client}, or refuses a package of another release. */
+  static long processOf(String client) {
+    GleanerException.refuseIf(
+        !client.matches(VERSION + ":[0-9]{1,18}"),
+        "The Python package and the gleaner program are of different releases. Upgrade both to the same one.");
+    return Long.parseLong(client.substring(client.indexOf(':') + 1));
+  }
 
   /**
    * Makes this process stop as on SIGTERM when the client dies. A closed pipe would not show that,
@@ -96,7 +107,7 @@ final class ClientProtocol {
     return new Decoration(Bytes.wrap(header.array()), null);
   }
 
-  /** Returns the error and a last line with the hosts, which an older package shows as text. */
+  /** Returns the error and a last line with the hosts. */
   private static String reason(ItemResult result) {
     return result.error() + "\nhosts: " + String.join("\t", result.hosts());
   }

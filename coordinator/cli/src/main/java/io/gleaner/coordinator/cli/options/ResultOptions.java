@@ -82,8 +82,8 @@ public final class ResultOptions {
   @Nullable Path jobLog;
 
   /** The process that drives this command by the {@link ClientProtocol}. */
-  @Option(names = "--client", paramLabel = "PID", hidden = true)
-  private @Nullable Long client;
+  @Option(names = "--client", paramLabel = "PROTOCOL:PID", hidden = true)
+  private @Nullable String client;
 
   // ParallelOptions sets these.
   @Nullable Function<WorkItem, Bytes> customTag;
@@ -177,10 +177,10 @@ public final class ResultOptions {
     return client != null;
   }
 
-  /** Makes this process stop when its client dies, if it has one. */
+  /** Refuses a client of another release, and makes this process stop when its client dies. */
   public void watchClient() {
     if (client != null) {
-      ClientProtocol.stopWith(client);
+      ClientProtocol.stopWith(ClientProtocol.processOf(client));
     }
   }
 

@@ -40,14 +40,6 @@ class ManyJobsTest {
   }
 
   @Test
-  void anEndWithoutATimeCountsFromWhenItWasFirstSeen() {
-    MonitoredJob ended = job("j", Phase.FAILED, 0);
-    MonitoredJob seen = ended.following(job("j", Phase.ACTIVE, 0), 50);
-    assertThat(ended.following(seen, 60).figures().endedAt()).isEqualTo(50);
-    assertThat(ended.following(null, 60).figures().endedAt()).isZero();
-  }
-
-  @Test
   void theListIsShortAndBeginsWithWhatNeedsAttention() {
     for (int i = 1; i <= 150; i++) {
       jobs.add(job("export-" + i, Phase.COMPLETE, NOW - i));

@@ -53,6 +53,9 @@ class Task(Protocol):
     max_items: int | None
     """The number of items after which this process is replaced."""
 
+    unfit: str | None
+    """Why this host must take no more items. It is read after ``failure``."""
+
     def call(self, item: bytes) -> bytes:
         """Returns an item's result."""
 
@@ -80,6 +83,7 @@ class NamedFunction:
     """The task of ``--python``, whose items and results are text."""
 
     max_items: int | None = None
+    unfit: str | None = None
 
     def __init__(self, name: str, item_format: str) -> None:
         module, _, attributes = name.rpartition(":")
@@ -245,9 +249,7 @@ def load(handler: str, item_format: str) -> Task:
     if kind == "python":
         return NamedFunction(target, item_format)
     sys.path.insert(0, os.path.join(target, "library"))
-    slot = importlib.import_module("gleaner._slot").Slot
-    # The packages before 0.6.0 bring their own loop.
-    task: Task = slot(target, lasting_loop) if hasattr(slot, "TAKES_LOOP") else slot(target)
+    task: Task = importlib.import_module("gleaner._slot").Slot(target, lasting_loop)
     return task
 
 
@@ -321,7 +323,7 @@ def traceback_fields(trace: str, kind: str, log: int) -> bytes:
 def fail(task: Task, error: BaseException, log: int) -> tuple[bytes, bytes]:
     """Returns the result of an item that has raised an exception, and the fields of its reply."""
     result, retry = task.failure(error)
-    code = task.exit_code(error) if hasattr(task, "exit_code") else None  # Older tasks lack it.
+    code = task.exit_code(error)
     if code and isinstance(error, SystemExit):
         summary = f"exited with {code}"
         trace = describe(error.__context__) if error.__context__ else ""
@@ -387,7 +389,7 @@ def serve(
             result, fields = call(a2b_base64(item[:-3])), SUCCESS
         except BaseException as error:
             result, fields = fail(task, error, log)
-            if reason := getattr(task, "unfit", None):  # Only newer pickled tasks have it.
+            if reason := task.unfit:
                 os.write(log, describe(error).encode(errors="replace"))
                 refuse(start, reason, b"unfit", replies)
         ioctl(log, FIONREAD, unread)
@@ -420,7 +422,7 @@ async def answer(task: Task, log: int, request: bytes) -> Iterator[bytes]:
         result, fields = await task.call_async(a2b_base64(item[:-2])), SUCCESS
     except BaseException as error:
         result, fields = fail(task, error, log)
-        if reason := getattr(task, "unfit", None):
+        if reason := task.unfit:
             fields = failure_fields(reason[-MAX_ERROR_LENGTH:], b"unfit")
     return in_pieces(start + fields, result, b'"}')
 
