@@ -72,8 +72,8 @@ start_engines() {
 
 # Builds the previous release, whose workers and replicas some tests use. Without its commit, as in a shallow clone, they do without it.
 use_previous_release() {
-  local commit=3048c3af sources
-  local folder=$PWD/.gleaner/previous-$commit
+  local version=0.7.0 commit=3048c3af sources
+  local folder=$PWD/.gleaner/previous-$version
   [[ -z ${GLEANER_TEST_OLD_PROGRAM:-} ]] && git cat-file -e "$commit" 2>/dev/null || return 0
   if [[ ! -d $folder ]]; then
     sources=$(mktemp -d)

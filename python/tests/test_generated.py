@@ -1,10 +1,8 @@
 """A class or a function is known by what its author wrote, whatever a library makes of it."""
 
 import json
-import shutil
 import sys
 import textwrap
-from pathlib import Path
 
 import pytest
 from support import notes, output, script, unpack_release, write

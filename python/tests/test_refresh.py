@@ -254,7 +254,7 @@ def test_results_that_a_killed_caller_has_not_read_are_kept(job: str) -> None:
     assert [it for it in notes("calls") if it != 3] == [1, 2, 4]
 
 
-@pytest.mark.parametrize("release", ["018647d0", "0.4.0"])
+@pytest.mark.parametrize("release", ["0.2.0-2026-12-28", "0.4.0"])
 def test_a_job_of_a_release_is_taken_over(release: str, job: str) -> None:
     source = SCRIPT.replace("key=None", "key=lambda it: it.number")
     store_with(release, source, job)

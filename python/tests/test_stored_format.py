@@ -56,9 +56,11 @@ SCRIPT = """
 """
 
 # Without --soak, CI takes the last release of each format.
-EARLIER_OF_FORMAT_2 = [pytest.param(it, marks=pytest.mark.soak) for it in ("feed6a64", "88cdfe12")]
+EARLIER_OF_FORMAT_2 = [
+    pytest.param(it, marks=pytest.mark.soak) for it in ("0.2.0-2026-12-29", "0.3.0")
+]
 each_release = pytest.mark.parametrize(
-    "release", ["018647d0", *EARLIER_OF_FORMAT_2, "0.4.0", "0.5.0", "0.6.0"]
+    "release", ["0.2.0-2026-12-28", *EARLIER_OF_FORMAT_2, "0.4.0", "0.5.0", "0.6.0"]
 )
 
 
@@ -107,7 +109,7 @@ def test_a_named_executor_of_format_2_remembers_its_calls(job: str) -> None:
         with gleaner.Executor(1, job=sys.argv[1]) as pool:
             print(*pool.map(work, [1, 2]))
     """
-    assert store_with("feed6a64", source, job) == "10 20\n"
+    assert store_with("0.2.0-2026-12-29", source, job) == "10 20\n"
     assert "20 30 10\n" in script(source.replace("[1, 2]", "[2, 3, 1]"), job)
     assert notes("calls") == [1, 2, 3]
 
@@ -140,7 +142,7 @@ def test_software_is_taken_as_it_is_found_and_then_compared(job: str) -> None:
         print(*gleaner.map(os.urandom, [8], job=sys.argv[1], args=["--software=tools"]))
     """
     write("tools/table", "old")
-    assert store_with("feed6a64", source, job) == script(source, job)
+    assert store_with("0.2.0-2026-12-29", source, job) == script(source, job)
     write("tools/table", "newer")
     assert "before a change of software=" in script(source, job, code=1)
 
@@ -152,7 +154,7 @@ def test_variables_are_compared_with_those_that_a_release_has_recorded(job: str)
         print(*gleaner.map(os.urandom, [8], job=sys.argv[1], env={"RATE": open("rate").read()}))
     """
     write("rate", "1")
-    store_with("88cdfe12", source, job)
+    store_with("0.3.0", source, job)
     write("rate", "2")
     assert "may affect them: env=" in script(source, job, code=1)
 
@@ -170,7 +172,7 @@ def test_a_nested_random_search_of_format_2_is_remembered(job: str) -> None:
         with joblib.parallel_config("gleaner", job=sys.argv[1], parallelism=1):
             print(model_selection.cross_val_score(search, X, y, scoring=lambda *_: os.getpid()))
     """
-    assert store_with("feed6a64", source, job) == script(source, job)
+    assert store_with("0.2.0-2026-12-29", source, job) == script(source, job)
 
 
 @pytest.mark.quick

@@ -31,7 +31,9 @@ def slot():
     for file in values("--client-env"):
         os.environ.update(it.split("=", 1) for it in Path(file).read_text().split("\0") if it)
     sys.path[0] = f"{task}/library"
-    return importlib.import_module("gleaner._slot").Slot(task, functools.cache(asyncio.new_event_loop))
+    return importlib.import_module("gleaner._slot").Slot(
+        task, functools.cache(asyncio.new_event_loop)
+    )
 
 
 def result_of(index: int, item: bytes) -> bytes:

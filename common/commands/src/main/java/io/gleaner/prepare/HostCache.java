@@ -8,7 +8,6 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,7 +153,8 @@ final class HostCache {
     try (DirectoryStream<Path> copies = Files.newDirectoryStream(root, "*" + COPY + "*")) {
       Instant now = fileSystemTime();
       for (Path copy : copies) {
-        if (!isMarked(copy)) {
+        HostCacheUpgrade.markOldCopy(copy, MARKER);
+        if (OwnPath.ifMarked(copy, MARKER).isEmpty()) {
           continue;
         }
         String folder = String.valueOf(copy.getFileName());
@@ -170,20 +170,6 @@ final class HostCache {
     } catch (IOException | DirectoryIteratorException e) {
       // The cache does not exist yet, or another process is removing the same copies.
     }
-  }
-
-  /**
-   * Returns whether a folder has the marker, after adding it to a copy of a release up to 0.3.0,
-   * which has exactly three entries.
-   */
-  private static boolean isMarked(Path copy) throws IOException {
-    if (String.valueOf(copy.getFileName()).matches(".*\\.copy-[0-9a-f]{8}")
-        && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
-        && TreeVersion.entries(copy)
-            .equals(Stream.of(FILES, SAMPLE, USED).map(copy::resolve).toList())) {
-      Files.write(copy.resolve(MARKER), new byte[0]);
-    }
-    return OwnPath.ifMarked(copy, MARKER).isPresent();
   }
 
   private Instant fileSystemTime() {

@@ -98,9 +98,13 @@ public enum StateEntry {
       "the items that --resume has left out",
       KEPT_ON_UPDATE,
       COPIED_ON_TAKEOVER),
-  OLD_SHOWN("shown-UID", SYNCED, "what release c732534 had printed", COPIED_ON_TAKEOVER),
-  OLD_COMMAND("command", UNSYNCED, "the command, as release c732534 left it"),
-  OLD_HELD("held-UID", SYNCED, "the outputs that release c732534 held back"),
+  OLD_SHOWN(
+      "shown-UID",
+      SYNCED,
+      "what release 0.1.0-SNAPSHOT (2026-11-28) had printed",
+      COPIED_ON_TAKEOVER),
+  OLD_COMMAND("command", UNSYNCED, "the command, as release 0.1.0-SNAPSHOT (2026-11-28) left it"),
+  OLD_HELD("held-UID", SYNCED, "the outputs that release 0.1.0-SNAPSHOT (2026-11-28) held back"),
   OLD_KNOWN("known-UID", UNSYNCED, "an index that releases before 0.3.0 made for an update"),
 
   SET_ASIDE("set-aside", SYNCED, "the files of Jobs with results that the ledger does not know"),
@@ -145,7 +149,10 @@ public enum StateEntry {
   LOCK("lock", UNSYNCED, "the lock of the folder's owner"),
   OWNERS("owners", SYNCED, "the owner's generation and heartbeat"),
   OWNER_PID("coordinator.pid", HINT, "the owner's process id"),
-  UPGRADE_LOCK("upgrade.lock", UNSYNCED, "the lock for converting files of release c732534"),
+  UPGRADE_LOCK(
+      "upgrade.lock",
+      UNSYNCED,
+      "the lock for converting files of release 0.1.0-SNAPSHOT (2026-11-28)"),
   REDIS("redis", SYNCED, "the data of the embedded Redis", COPIED_ON_TAKEOVER),
   REDIS_REPLACED("redis.replaced", SYNCED, "that data, while a takeover replaces it"),
   REDIS_CONFIGURATION("redis.conf", HINT, "the configuration of the embedded Redis"),

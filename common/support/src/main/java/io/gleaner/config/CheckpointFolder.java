@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * which therefore keeps a list of the places that the Job has used.
  *
  * <p>A checkpoint is {@code INDEX/NAME} in the first version of the list, and {@code
- * list-UID/INDEX/NAME} in later ones. Its name says what it was made from. Release feed6a64 gave
- * names without a dot, which identify neither the item nor the working folder.
+ * list-UID/INDEX/NAME} in later ones. Its name says what it was made from. Release 0.2.0
+ * (2026-12-29) gave names without a dot, which identify neither the item nor the working folder.
  */
 public record CheckpointFolder(Path path) implements OwnFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFolder.class);
@@ -62,7 +62,7 @@ public record CheckpointFolder(Path path) implements OwnFolder {
     return names(item(index)).map(item(index)::resolve).filter(Files::isDirectory).toList();
   }
 
-  /** Returns those checkpoints of an item that release feed6a64 has named. */
+  /** Returns those checkpoints of an item that release 0.2.0 (2026-12-29) has named. */
   public List<Path> unidentified(long index) {
     return checkpoints(index).stream()
         .filter(it -> !String.valueOf(it.getFileName()).contains("."))

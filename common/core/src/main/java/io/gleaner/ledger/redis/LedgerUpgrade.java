@@ -99,9 +99,10 @@ final class LedgerUpgrade {
   }
 
   /**
-   * Returns true for the record of a worker of release c732534. Such a worker, started after the
-   * upgrade, registers before it finds that it cannot read the spec, and then exits. Its
-   * description begins with a version byte of 1, where a current one has a pid's highest byte.
+   * Returns true for the record of a worker of release 0.1.0-SNAPSHOT (2026-11-28). Such a worker,
+   * started after the upgrade, registers before it finds that it cannot read the spec, and then
+   * exits. Its description begins with a version byte of 1, where a current one has a pid's highest
+   * byte.
    */
   static boolean isOldWorker(byte[] record) {
     return Bytes.wrap(record).latin1().split(" ", 3)[2].startsWith("\1");

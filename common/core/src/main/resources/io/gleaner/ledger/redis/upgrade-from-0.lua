@@ -1,5 +1,5 @@
--- Upgrades a Job of release c732534, which stored no layout number, to layout 8. Keys, arguments and result: see
--- lib/upgrade.lua.
+-- Upgrades a Job of release 0.1.0-SNAPSHOT (2026-11-28), which stored no layout number, to layout 8. Keys, arguments
+-- and result: see lib/upgrade.lua.
 --
 -- Each call converts a bounded number of values, so that Redis stays responsive, and any process can continue with the
 -- next call. The first call replaces the spec, after which the old release refuses the Job. The last call sets the

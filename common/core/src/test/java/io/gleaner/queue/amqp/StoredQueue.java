@@ -22,7 +22,8 @@ public final class StoredQueue {
 
   /**
    * Declares the queues and publishes the recorded messages. The arguments are those of release
-   * c732534, spelled out so that a change to the current ones cannot go unnoticed.
+   * 0.1.0-SNAPSHOT (2026-11-28), spelled out so that a change to the current ones cannot go
+   * unnoticed.
    */
   public static void restore(URI broker, String job, List<String> messages) throws Exception {
     String queue = "gleaner." + job;

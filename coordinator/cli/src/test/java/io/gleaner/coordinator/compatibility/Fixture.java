@@ -115,7 +115,7 @@ final class Fixture implements AutoCloseable {
     }
   }
 
-  /** Release feed6a64 named a checkpoint after its command, which contains the root. */
+  /** Release 0.2.0 (2026-12-29) named a checkpoint after its command, which contains the root. */
   private static String commandName(String root) {
     byte[] command = ("sh\0" + root + "/work/steps\0{}\0").getBytes(UTF_8);
     return Long.toHexString(UUID.nameUUIDFromBytes(command).getMostSignificantBits());

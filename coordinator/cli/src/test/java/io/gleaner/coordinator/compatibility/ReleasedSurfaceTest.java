@@ -144,7 +144,7 @@ class ReleasedSurfaceTest {
 
   @Test
   void aRunKeepsItsJsonFieldsAndTheVariablesOfItsCommands() throws IOException {
-    try (Fixture folder = new Fixture("b707c54b", "embedded")) {
+    try (Fixture folder = new Fixture("0.1.0-2026-12-27", "embedded")) {
       Files.writeString(folder.file("fail"), "env; exit 1\n");
       Path end = folder.file("end.json");
       // The words of a line are separated by spaces, so the shell gets a tab.

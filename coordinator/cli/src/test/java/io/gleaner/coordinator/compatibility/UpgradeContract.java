@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.compatibility;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -141,8 +143,9 @@ abstract class UpgradeContract {
     String run = "run --job %killed -p 1 -c 2 --lease 3s -a ./slow.txt --keep-order";
     String after = stored.gleaner(0, run + " --joblog ./killed.log" + COMMAND).out();
 
-    // A pipe gets all results that are kept, and c732534 kept none that it had printed.
-    String whole = release.equals("c732534") ? before + after : after;
+    // A pipe gets all results that are kept, and 0.1.0-SNAPSHOT (2026-11-28) kept none that it had
+    // printed.
+    String whole = release.equals("0.1.0-2026-11-28") ? before + after : after;
     assertThat(whole.lines().toList()).isEqualTo(results("a b slow d e f"));
     assertThat(stored.started("killed")).containsOnlyOnce("a", "b", "d", "e", "f").hasSize(7);
     assertThat(Files.readAllLines(stored.file("killed.log"))).hasSize(7);
@@ -179,6 +182,31 @@ abstract class UpgradeContract {
     stored.gleaner(0, update + COMMAND);
 
     assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d", "", " ");
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aJobRecognizesItsItemsInAListFromPowerShell() throws Exception {
+    Fixture stored = open("0.7.0", "complete");
+    Files.writeString(stored.file("good.txt"), "\uFEFFa\r\nb\r\nc\r\n", UTF_16LE);
+
+    String run = "run --job %complete -p 1 --results ./complete.jsonl -a ./good.txt";
+
+    assertThat(stored.gleaner(0, run + COMMAND).err()).contains("Nothing was run");
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void onlyAStoredJobGoesOnReadingAHeaderInWindows1252() throws Exception {
+    Fixture stored = open("0.7.0", "keyed");
+    Files.writeString(stored.file("keyed.csv"), "name,größe\r\na,1\r\ne,2\r\n", ISO_8859_1);
+    String options = " --update --key name -p 1 --csv ./keyed.csv -- sh ./item {name}";
+
+    stored.gleaner(0, "run --job %keyed" + options);
+    stored.gleaner(0, "run --job %keyed" + options);
+
+    assertThat(stored.started("keyed")).containsExactly("a", "b", "c", "e");
+    assertThat(stored.gleaner(2, "run --job %another" + options).err()).contains("not in UTF-8");
   }
 
   @Test
@@ -333,7 +361,7 @@ abstract class UpgradeContract {
     assertThat(stored.started("failed")).containsOnlyOnce("a", "c", "new");
     assertThat(outputs(stored.file("failed.jsonl"))).isEqualTo(results("c a new bad"));
     assertThat(stored.started("killed")).containsOnlyOnce("a", "b", "d", "e", "f");
-    if (release.equals("c732534")) {
+    if (release.equals("0.1.0-2026-11-28")) {
       assertThat(resumed.err()).contains("no stored output for 2 items");
       String advised = resumed.err().replaceFirst("(?s).*To run that item, add (.*?);.*", "$1");
       String line = "run --job %killed --refresh -p 1 -k -a ./slow.txt " + advised + COMMAND;
@@ -449,32 +477,34 @@ abstract class UpgradeContract {
   }
 
   static List<String> releasesWithSubmittedJobs() throws IOException {
-    return Fixture.releases().stream()
-        .filter(name -> name.contains(".") && !name.matches("0\\.[3-6]\\.0"))
-        .toList();
+    return Fixture.releases().stream().filter(name -> !name.matches("0\\.[1-6]\\..*")).toList();
   }
 
   static List<String> recordingsWithARefresh() throws IOException {
-    return Fixture.releases().stream()
-        .filter(name -> name.contains(".") && !name.equals("0.3.0"))
-        .toList();
+    return Fixture.releases().stream().filter(name -> !name.matches("0\\.[1-3]\\..*")).toList();
   }
 
   static List<String> releasesWithTables() throws IOException {
-    return releasesWithLogs().stream().filter(release -> !release.equals("018647d0")).toList();
+    return releasesWithLogs().stream()
+        .filter(release -> !release.equals("0.2.0-2026-12-28"))
+        .toList();
   }
 
   static List<String> releasesWithLogs() throws IOException {
-    return releasesWithUpdate().stream().filter(release -> !release.equals("b707c54b")).toList();
+    return releasesWithUpdate().stream()
+        .filter(release -> !release.equals("0.1.0-2026-12-27"))
+        .toList();
   }
 
   static List<String> releasesWithUpdate() throws IOException {
-    return Fixture.releases().stream().filter(release -> !release.equals("c732534")).toList();
+    return Fixture.releases().stream()
+        .filter(release -> !release.equals("0.1.0-2026-11-28"))
+        .toList();
   }
 
   @Test
   void resultsThatTheFirstReleaseDidNotKeepAreReportedAndNotRunAgain() throws Exception {
-    Fixture stored = open("c732534", "killed");
+    Fixture stored = open("0.1.0-2026-11-28", "killed");
     stored.repair();
     String run = "run --job %killed -p 1 -c 2 --lease 3s -a ./slow.txt";
     stored.gleaner(0, run + COMMAND);

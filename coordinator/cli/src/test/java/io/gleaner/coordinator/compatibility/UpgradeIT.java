@@ -50,7 +50,7 @@ class UpgradeIT extends UpgradeContract {
 
   @Test
   void aJobOfANewerVersionIsRefusedByEveryCommand() throws IOException {
-    Fixture stored = open("b707c54b");
+    Fixture stored = open("0.1.0-2026-12-27");
     String job = stored.job("killed");
     StateFolder folder = StateFolder.of(new JobName(job), stored.env);
     try (EmbeddedServers servers = EmbeddedServers.start(folder, stored.env);
@@ -69,7 +69,7 @@ class UpgradeIT extends UpgradeContract {
 
   @Test
   void tornFilesOfTheFirstReleaseLoseOnlyTheirEnds() throws IOException {
-    Fixture stored = open("c732534");
+    Fixture stored = open("0.1.0-2026-11-28");
     Path folder = StateFolder.of(new JobName(stored.job("interrupted")), stored.env).path();
     try (Stream<Path> files = Files.list(folder)) {
       Path spool =
@@ -91,7 +91,7 @@ class UpgradeIT extends UpgradeContract {
 
   @Test
   void anOldFileOfResultsWithAForeignLineIsLeftAsItIs() throws IOException {
-    Fixture stored = open("c732534");
+    Fixture stored = open("0.1.0-2026-11-28");
     Path results = stored.file("interrupted.jsonl");
     String edited = Files.readString(results) + "my notes\n";
     Files.writeString(results, edited);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades on RabbitMQ, and on a Redis that grants only what release b707c54b documents. */
+/**
+ * Upgrades on RabbitMQ, and on a Redis that grants only what release 0.1.0-SNAPSHOT (2026-12-27)
+ * documents.
+ */
 class UpgradeServersIT extends UpgradeContract {
   /** Never add to this: users have it in their servers. */
   private static final String RELEASED_COMMANDS =
@@ -53,7 +56,8 @@ class UpgradeServersIT extends UpgradeContract {
     fixture.env.put("GLEANER_LEDGER", "redis://gleaner:secret@127.0.0.1:" + redis.port());
     for (String scenario : scenarios) {
       if (scenario.equals("sized")) {
-        // Release feed6a64 documents these commands for Jobs whose items have their own sizes.
+        // Release 0.2.0 (2026-12-29) documents these commands for Jobs whose items have their own
+        // sizes.
         assertThat(redis.tell("ACL SETUSER gleaner +zcard +zlexcount +zrangebyscore"))
             .isEqualTo("+OK");
       } else if (scenario.startsWith("submitted")) {
@@ -137,7 +141,7 @@ class UpgradeServersIT extends UpgradeContract {
 
   @Test
   void aJobIsNotUpgradedWhileAnOlderProcessIsConnected() throws Exception {
-    Fixture stored = open("c732534", "interrupted");
+    Fixture stored = open("0.1.0-2026-11-28", "interrupted");
 
     // Like every process of an older release, this listens to the Job's hints and does not upgrade.
     try (RedisKeyspace older =
@@ -169,7 +173,7 @@ class UpgradeServersIT extends UpgradeContract {
 
   @Test
   void objectsAreReadButNotWrittenWhileAnOlderCoordinatorLeads() throws Exception {
-    Fixture stored = open("c732534");
+    Fixture stored = open("0.1.0-2026-11-28");
     String space = "control:" + RedisStore.DEFAULT;
     String renew =
         "return {redis.call('HSET', KEYS[1], 'holder', 'pid 1 on old', 'ends', (redis.call('TIME')[1] + 9) * 1000)}";

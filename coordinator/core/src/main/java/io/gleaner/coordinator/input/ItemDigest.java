@@ -61,7 +61,10 @@ public final class ItemDigest {
    * same.
    */
   public record HighWaterMark(long items, String digest) {
-    /** Release c732534 stored a SHA-256 of the same bytes instead. The next mark replaces it. */
+    /**
+     * Release 0.1.0-SNAPSHOT (2026-11-28) stored a SHA-256 of the same bytes instead. The next mark
+     * replaces it.
+     */
     private static final int SHA_256_DIGITS = 64;
 
     /** Returns the mark for a number of items and their {@link ItemDigest#checksum}. */

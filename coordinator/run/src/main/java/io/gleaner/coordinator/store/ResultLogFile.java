@@ -44,7 +44,7 @@ final class ResultLogFile implements AutoCloseable {
     this.uid = uid;
   }
 
-  /** Locks the file, and converts it if release c732534 has written it. */
+  /** Locks the file, and converts it if release 0.1.0-SNAPSHOT (2026-11-28) has written it. */
   AppendChannel openForWriting() {
     AppendChannel opened = new AppendChannel(path);
     if (UnnumberedResults.begin(opened.lines(0), uid)) {

@@ -24,9 +24,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a file of results from release c732534, whose lines have no {@code number} and no {@code
- * startedAtMillis}, to a {@link ResultLog}. The lines are numbered in their order, which never
- * gives a line a higher number than the ledger did, so no later result is taken for a repeat.
+ * Converts a file of results from release 0.1.0-SNAPSHOT (2026-11-28), whose lines have no {@code
+ * number} and no {@code startedAtMillis}, to a {@link ResultLog}. The lines are numbered in their
+ * order, which never gives a line a higher number than the ledger did, so no later result is taken
+ * for a repeat.
  */
 final class UnnumberedResults {
   private static final Pattern BEGINNING =

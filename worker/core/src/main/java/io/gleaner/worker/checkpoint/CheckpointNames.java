@@ -100,7 +100,7 @@ public final class CheckpointNames {
     return outputs.resolve(Long.toHexString(Fingerprint.of(RawPath.name(output.normalize()))));
   }
 
-  /** Returns the name that release feed6a64 would give an item's checkpoint now. */
+  /** Returns the name that release 0.2.0 (2026-12-29) would give an item's checkpoint now. */
   String unidentified(WorkItem item) {
     List<Bytes> inputs = files.whenNewer(item);
     try {

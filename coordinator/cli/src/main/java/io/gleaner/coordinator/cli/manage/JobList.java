@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the Jobs that have a state folder on this machine, or those on the servers. A running Job's
  * state comes from its servers, or from its noted progress if it runs on another node, and any
  * other's from the note that its last run left. Listing upgrades no Job, and starts servers only
- * for folders of release c732534, which left no note.
+ * for folders of release 0.1.0-SNAPSHOT (2026-11-28), which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = StateEntry.CALL.fileName();
@@ -204,7 +204,10 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         .or(() -> LastSeen.read(folder));
   }
 
-  /** Release c732534 left only the ledger's data, or nothing if the servers were configured. */
+  /**
+   * Release 0.1.0-SNAPSHOT (2026-11-28) left only the ledger's data, or nothing if the servers were
+   * configured.
+   */
   private LastSeen withoutNotes(StateFolder folder) {
     if (!JobLocator.hasEmbeddedData(folder)) {
       return UNKNOWN;

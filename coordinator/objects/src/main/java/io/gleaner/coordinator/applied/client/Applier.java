@@ -242,7 +242,8 @@ public record Applier(ObjectStore store, AppliedItems items) {
     }
     // An object keeps its namespace even if the manifest no longer names it.
     copyNamespace(existing, result);
-    // Release c732534 gave a WorkQueueJob no default workingDir, and its template cannot change.
+    // Release 0.1.0-SNAPSHOT (2026-11-28) gave a WorkQueueJob no default workingDir, and its
+    // template cannot change.
     if (existing.key().kind() == Kind.WORK_QUEUE_JOB
         && !existing.container().has("workingDir")
         && result.at("/spec/template/spec/containers/0") instanceof ObjectNode container) {

@@ -3,6 +3,9 @@ package io.gleaner.coordinator.applied.redis;
 import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.applied.objects.WorkerStore;
 import io.gleaner.coordinator.applied.objects.WorkerStore.LeadReply;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
@@ -13,9 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Converts the objects that release c732534 stored to the current format.
+ * Converts the objects that release 0.1.0-SNAPSHOT (2026-11-28) stored to the current format.
  *
- * <p>{@link StoredJson} reads both formats, but that release's coordinator cannot read the current
+ * <p>Objects of both formats can be read, but that release's coordinator cannot read the current
  * one. So objects are converted only while this process is the leader, and before anything else is
  * written. It follows that a leader that renews its leadership while old objects remain must be an
  * old coordinator.
@@ -81,6 +84,44 @@ final class ObjectUpgrade {
   }
 
   private List<StoredObject> oldObjects() {
-    return storedTexts.get().filter(StoredJson::isOldObject).map(StoredJson::object).toList();
+    return storedTexts
+        .get()
+        .filter(text -> isOld(text.split(" ", 3)[2]))
+        .map(StoredJson::object)
+        .toList();
+  }
+
+  /** Returns an object's JSON in the current format, without changing what is stored. */
+  static String inCurrentFormat(String json) {
+    if (!isOld(json)) {
+      return json;
+    }
+    ObjectNode object = StoredJson.read(json, ObjectNode.class);
+    for (String field : List.of("manifest", "status")) {
+      object.set(field, StoredJson.read(object.path(field).asText(), ObjectNode.class));
+    }
+    return object.toString();
+  }
+
+  /** The old format has the manifest and the status as strings. */
+  private static boolean isOld(String json) {
+    return json.contains("\"manifest\":\"")
+        && StoredJson.read(json, ObjectNode.class).path("manifest").isTextual();
+  }
+
+  /**
+   * Accepts the Java names of enum constants, because release 0.1.0-SNAPSHOT (2026-11-28) stored
+   * {@code CRON_JOB} where later releases store {@code CronJob}.
+   */
+  static final class ConstantNames extends DeserializationProblemHandler {
+    @Override
+    public Object handleWeirdStringValue(
+        DeserializationContext context, Class<?> type, String text, String problem) {
+      Object[] constants = type.isEnum() ? type.getEnumConstants() : new Object[0];
+      return Stream.of(constants)
+          .filter(constant -> ((Enum<?>) constant).name().equals(text))
+          .findFirst()
+          .orElse(NOT_HANDLED);
+    }
   }
 }

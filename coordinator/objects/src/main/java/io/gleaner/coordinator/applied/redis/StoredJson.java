@@ -6,10 +6,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.applied.objects.ObjectKey;
@@ -19,8 +17,6 @@ import io.gleaner.coordinator.applied.objects.WorkerRecord;
 import io.gleaner.coordinator.controller.job.CompletionSlot;
 import io.gleaner.failure.GleanerException;
 import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Converts objects, worker records and events to and from their stored JSON. Each record component
@@ -33,7 +29,7 @@ final class StoredJson {
           .addMixIn(StoredObject.class, FlattenMixIn.class)
           .addMixIn(Owner.class, FlattenMixIn.class)
           .addMixIn(WorkerRecord.class, FlattenMixIn.class)
-          .addHandler(new ConstantNames())
+          .addHandler(new ObjectUpgrade.ConstantNames())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
@@ -58,22 +54,6 @@ final class StoredJson {
      */
     @JsonIgnore
     long resourceVersion();
-  }
-
-  /**
-   * Accepts the Java names of enum constants, because release c732534 stored {@code CRON_JOB} where
-   * later releases store {@code CronJob}.
-   */
-  private static final class ConstantNames extends DeserializationProblemHandler {
-    @Override
-    public Object handleWeirdStringValue(
-        DeserializationContext context, Class<?> type, String text, String problem) {
-      Object[] constants = type.isEnum() ? type.getEnumConstants() : new Object[0];
-      return Stream.of(constants)
-          .filter(constant -> ((Enum<?>) constant).name().equals(text))
-          .findFirst()
-          .orElse(NOT_HANDLED);
-    }
   }
 
   /** A Jackson mix-in that stores an {@link Instant} as ISO 8601 text. */
@@ -112,23 +92,7 @@ final class StoredJson {
    */
   static StoredObject object(String text) {
     String[] parts = text.split(" ", 3);
-    String json = parts[2];
-    if (isOldObject(text)) {
-      ObjectNode object = read(json, ObjectNode.class);
-      for (String field : List.of("manifest", "status")) {
-        object.set(field, read(object.path(field).asText(), ObjectNode.class));
-      }
-      json = object.toString();
-    }
-    return read(json, StoredObject.class).at(Long.parseLong(parts[0]));
-  }
-
-  /**
-   * Returns true if the object is in the format of release c732534, which stored the manifest and
-   * status as strings.
-   */
-  static boolean isOldObject(String text) {
-    return text.contains("\"manifest\":\"")
-        && read(text.split(" ", 3)[2], ObjectNode.class).path("manifest").isTextual();
+    return read(ObjectUpgrade.inCurrentFormat(parts[2]), StoredObject.class)
+        .at(Long.parseLong(parts[0]));
   }
 }

@@ -30,7 +30,6 @@ import io.gleaner.statefolder.StateEntry;
 import io.gleaner.statefolder.StateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -54,6 +53,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** The uid of the {@linkplain #newDraft drafts}. */
   private static final String DRAFT = "draft";
+
+  /** Begins the names of the records of what was printed, such as {@link StateEntry#SHOWN_FILE}. */
+  private static final String SHOWN = "shown-";
 
   private static final String KEY_COLUMNS = StateEntry.KEY_COLUMNS.fileName();
 
@@ -79,7 +81,10 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return entries().file(StateEntry.ORDER);
   }
 
-  /** Returns true if a folder has a log of results, which runs of release c732534 did not keep. */
+  /**
+   * Returns true if a folder has a log of results, which runs of release 0.1.0-SNAPSHOT
+   * (2026-11-28) did not keep.
+   */
   public static boolean keepResults(StateFolder folder) {
     return !folder.names(StateEntry.RESULTS::equals).isEmpty();
   }
@@ -356,9 +361,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Removes what was prepared for the next Job of this name. */
   public void discardDraft() {
-    Stream.of(StateEntry.NEXT, StateEntry.NEXT_LIST, StateEntry.NEXT_FILES)
-        .map(entries()::name)
-        .forEach(folder::delete);
+    folder.delete(entries().name(StateEntry.NEXT));
+    folder.delete(entries().name(StateEntry.NEXT_FILES));
+    upgrade().discardNextList();
   }
 
   private JobFiles draft() {
@@ -465,7 +470,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns the file that records which results were printed to an output destination. */
   public Path shown(String place) {
-    return folder.file(StateEntry.OLD_SHOWN.fileName("", place + "-" + entries().uid()));
+    return folder.file(SHOWN + place + "-" + entries().uid());
   }
 
   /**
@@ -473,12 +478,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * given.
    */
   public List<String> outputPlaces() {
-    int begin = StateEntry.OLD_SHOWN.prefix().length();
-    int end = StateEntry.OLD_SHOWN.ending(entries().uid()).length();
+    int end = ("-" + entries().uid()).length();
     return entries()
         .names(it -> it == StateEntry.SHOWN_TERMINAL || it == StateEntry.SHOWN_FILE)
         .stream()
-        .map(name -> name.substring(begin, name.length() - end))
+        .map(name -> name.substring(SHOWN.length(), name.length() - end))
         .toList();
   }
 
@@ -569,7 +573,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
             : StateEntry.Fate.KEPT_ON_REFRESH;
     old.moveTo(entries(), entry -> entry.is(kept));
     drafts.moveTo(entries(), entry -> entry != StateEntry.NOTES);
-    adoptOldList(old);
+    upgrade().adoptNextList(old.uid());
     AppendChannel.syncFolder(folder.path());
     Set<StateEntry> inherited = drafts.listed();
     old.listed().stream().filter(entry -> entry.is(kept)).forEach(inherited::add);
@@ -577,17 +581,6 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     old.delete(entry -> entry != StateEntry.NEXT);
     // Delete this last, so that the next process completes the takeover if this one is killed.
     old.delete(StateEntry.NEXT::equals);
-  }
-
-  /** Earlier releases left the next list beside the other files. */
-  private void adoptOldList(JobEntries old) {
-    try {
-      folder.own().below(old.file(StateEntry.NEXT_LIST)).moveTo(folder.own().below(items()));
-    } catch (NoSuchFileException e) {
-      // The file never existed, or another process of this Job has already renamed it.
-    } catch (IOException e) {
-      throw FileErrors.writing(items(), e);
-    }
   }
 
   /**

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
@@ -25,9 +26,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a Job's files of release c732534: the copy of its input, and the outputs that {@code
- * --keep-order} was holding back. Each new file is written under another name and then renamed, so
- * an interrupted conversion simply starts again.
+ * Converts a Job's files of earlier releases. Most of the work is for release 0.1.0-SNAPSHOT
+ * (2026-11-28): the copy of its input, and the outputs that {@code --keep-order} was holding back.
+ * Each new file is written under another name and then renamed, so an interrupted conversion simply
+ * starts again.
  *
  * <p>Files of results are converted when they are opened, because the user names some of them; see
  * {@code UnnumberedResults}.
@@ -71,7 +73,27 @@ public record FolderUpgrade(StateFolder folder, String uid) {
   }
 
   /**
-   * Returns what release c732534 had delivered of the Job's results.
+   * Takes over the list that the Job with another uid has prepared for this one, if a release
+   * before 0.3.0 has left it beside that Job's files instead of among its drafts.
+   */
+  public void adoptNextList(String earlierUid) {
+    Path list = folder.file(StateEntry.NEXT_LIST.fileName("", earlierUid));
+    try {
+      folder.own().below(list).moveTo(folder.own().below(file(StateEntry.ITEMS)));
+    } catch (NoSuchFileException e) {
+      // The file never existed, or another process of this Job has already renamed it.
+    } catch (IOException e) {
+      throw FileErrors.writing(file(StateEntry.ITEMS), e);
+    }
+  }
+
+  /** Deletes the list that a release before 0.3.0 has prepared for the next Job of this name. */
+  public void discardNextList() {
+    folder.delete(StateEntry.NEXT_LIST.fileName("", uid));
+  }
+
+  /**
+   * Returns what release 0.1.0-SNAPSHOT (2026-11-28) had delivered of the Job's results.
    *
    * @param count how many results it had taken from the ledger
    */

@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the binary files of release c732534. Such a file has a title line and then frames. A frame
- * is the length of its body (4 bytes), its kind (1 byte), the CRC-32C of these and the body (4
- * bytes), and the body. The first incomplete or damaged frame ends the file.
+ * Reads the binary files of release 0.1.0-SNAPSHOT (2026-11-28). Such a file has a title line and
+ * then frames. A frame is the length of its body (4 bytes), its kind (1 byte), the CRC-32C of these
+ * and the body (4 bytes), and the body. The first incomplete or damaged frame ends the file.
  */
 final class FrameReader implements Closeable {
   private static final int CHECKED_HEADER_BYTES = 5;

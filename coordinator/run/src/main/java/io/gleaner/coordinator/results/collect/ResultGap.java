@@ -40,7 +40,7 @@ public record ResultGap(
   /** Why a notice is enough, although results are missing. */
   public enum Excuse {
     NONE,
-    /** Release c732534 has delivered them, and kept no copy. */
+    /** Release 0.1.0-SNAPSHOT (2026-11-28) has delivered them, and kept no copy. */
     FIRST_RELEASE,
     /** Only standard output is delivered, and they have none. */
     EMPTY,

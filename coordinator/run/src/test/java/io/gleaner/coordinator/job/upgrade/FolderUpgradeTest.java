@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Converts files of release c732534 from each state in which a killed conversion leaves them. */
+/**
+ * Converts files of release 0.1.0-SNAPSHOT (2026-11-28) from each state in which a killed
+ * conversion leaves them.
+ */
 @NullMarked
 class FolderUpgradeTest {
   private static final List<String> ITEMS =
