@@ -3,8 +3,6 @@ package io.gleaner.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.jvm.Sha256;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Makes short digests for the names of files and for records that Jobs store. */
@@ -15,8 +13,7 @@ public final class TextDigest {
 
   /** Returns 16 hexadecimal digits that identify these texts, for use in a name. */
   public static String of(String... parts) {
-      byte[] text = String.join("\0", parts).getBytes(UTF_8);
-      return HexFormat.of()
-          .formatHex(Sha256.newDigest().digest(text), 0, DIGEST_BYTES);
+    byte[] text = String.join("\0", parts).getBytes(UTF_8);
+    return HexFormat.of().formatHex(Sha256.newDigest().digest(text), 0, DIGEST_BYTES);
   }
 }

@@ -197,16 +197,15 @@ abstract class UpgradeContract {
 
   @Test
   @Tag("queue-independent")
-  void onlyAStoredJobGoesOnReadingAHeaderInWindows1252() throws Exception {
+  void aJobGoesOnWithATableInWindows1252() throws Exception {
     Fixture stored = open("0.7.0", "keyed");
     Files.writeString(stored.file("keyed.csv"), "name,größe\r\na,1\r\ne,2\r\n", ISO_8859_1);
-    String options = " --update --key name -p 1 --csv ./keyed.csv -- sh ./item {name}";
+    String run = "run --job %keyed --update --key name -p 1 --csv ./keyed.csv -- sh ./item {name}";
 
-    stored.gleaner(0, "run --job %keyed" + options);
-    stored.gleaner(0, "run --job %keyed" + options);
+    stored.gleaner(0, run);
+    stored.gleaner(0, run);
 
     assertThat(stored.started("keyed")).containsExactly("a", "b", "c", "e");
-    assertThat(stored.gleaner(2, "run --job %another" + options).err()).contains("not in UTF-8");
   }
 
   @Test

@@ -56,7 +56,7 @@ final class ColumnItems implements ItemCursor {
       if (separator == null && line.latin1().indexOf('\t') >= 0) {
         separator = Pattern.compile("\t");
       }
-      header = new TableHeader(split(line), lines.number(), cut.cleaning(), report);
+      header = new TableHeader(split(line), lines.number(), cut.cleaning().automatic(), report);
       line = nextLine();
     }
     if (line == null) {

@@ -53,7 +53,7 @@ final class CsvItems implements ItemCursor {
     if (rows == null) {
       rows = open();
       List<Bytes> names = nextRow(rows);
-      header = names == null ? null : new TableHeader(names, row.line(), cut.cleaning(), report);
+      header = names == null ? null : new TableHeader(names, row.line(), clean, report);
     }
     List<Bytes> values = nextRow(rows);
     while (values != null && isEmpty(values)) {

@@ -181,7 +181,7 @@ final class CsvPreamble {
           .stream()
           .limit(1)
           .flatMap(List::stream)
-          .forEach(cell -> cells.add(cleaning.columnName(cell)));
+          .forEach(cell -> cells.add(TableHeader.name(cell)));
     } catch (CsvParseException e) {
       // A title need not be valid CSV. If this row is the header, the parser reports it later.
       return List.of();

@@ -125,14 +125,7 @@ public record ItemCut(
   ItemCursor rows(List<Bytes> values, String name) {
     InputReport report = new InputReport(name, cleaning.notices());
     Cleaning asked =
-        new Cleaning(
-            false,
-            false,
-            cleaning.latin1Header(),
-            0,
-            cleaning.skipBlank(),
-            cleaning.trim(),
-            cleaning.notices());
+        new Cleaning(false, false, 0, cleaning.skipBlank(), cleaning.trim(), cleaning.notices());
     return split(
         new ListCleaner(Records.of(values), asked, report, false, !rowsHaveColumns()), report);
   }

@@ -16,14 +16,24 @@ final class TableHeader {
   private boolean hasRows;
 
   /**
-   * Reads a header. Throws a configuration error if a name is missing, is not UTF-8 or occurs
-   * twice. Automatic cleaning ignores separators at the end of the header and of rows.
+   * Reads a header. Throws a configuration error if a name is missing or occurs twice.
+   *
+   * @param lenient whether to ignore separators at the end of the header and of rows
    */
-  TableHeader(List<Bytes> cells, long line, Cleaning cleaning, InputReport report) {
+  TableHeader(List<Bytes> cells, long line, boolean lenient, InputReport report) {
     this.report = report;
     this.line = line;
-    this.lenient = cleaning.automatic();
-    this.names = names(lenient ? withoutBlankEnd(cells, 1) : cells, cleaning);
+    this.lenient = lenient;
+    this.names = names(lenient ? withoutBlankEnd(cells, 1) : cells);
+  }
+
+  /**
+   * Returns the name of a column, given its cell. A spreadsheet's header may be in Latin-1, while a
+   * placeholder is always typed in UTF-8. Items contain these names, so stored Jobs would not
+   * resume if they were decoded in another way.
+   */
+  static String name(Bytes cell) {
+    return (cell.isUtf8() ? cell.text() : cell.latin1()).strip();
   }
 
   List<String> names() {
@@ -79,17 +89,11 @@ final class TableHeader {
     return cells.subList(0, size);
   }
 
-  private List<String> names(List<Bytes> cells, Cleaning cleaning) {
+  private List<String> names(List<Bytes> cells) {
     Map<String, Integer> numbers = new LinkedHashMap<>();
     for (Bytes cell : cells) {
       int number = numbers.size() + 1;
-      if (!cell.isUtf8() && !cleaning.latin1Header()) {
-        throw report.error(
-            line,
-            "is the header, and the name of column %s is not in UTF-8. Save the file as UTF-8, which Excel calls \"CSV UTF-8\""
-                .formatted(number));
-      }
-      String name = cleaning.columnName(cell);
+      String name = name(cell);
       if (name.isEmpty() && number == 1 && cells.size() > 1) {
         // pandas and R write the row labels as a first column without a name.
         name = "1";

@@ -62,29 +62,14 @@ class ItemCutTest {
   }
 
   @Test
-  void cellsThatAreNotUtf8AreKept() {
-    assertThat(latin1Rows("name\nAndré\n", InputRule.forNewJob(true, 0)))
-        .containsExactly(new Columns(List.of("name"), List.of(Bytes.latin1("André"))));
-  }
-
-  @Test
-  void aHeaderThatIsNotUtf8IsRefused() {
-    assertThatThrownBy(() -> latin1Rows("id,prénom\n1,André\n", InputRule.forNewJob(true, 0)))
-        .hasMessageContainingAll("Line 1 of t.csv", "column 2 is not in UTF-8", "CSV UTF-8");
-  }
-
-  @Test
-  void aJobOfAnEarlierReleaseKeepsItsLatin1Header() {
-    assertThat(latin1Rows("prénom\nAndré\n", InputRule.RAW))
-        .containsExactly(new Columns(List.of("prénom"), List.of(Bytes.latin1("André"))));
-  }
-
-  private static List<Columns> latin1Rows(String table, InputRule rule) {
-    ItemCursor rows =
-        new ItemCut(ItemFormat.CSV, LIMIT)
-            .with(Cleaning.of(rule, new InputNotices()))
-            .read(new ByteArrayInputStream(table.getBytes(ISO_8859_1)), "t.csv", first -> {});
-    return Inputs.drain(rows).stream().map(Columns::of).toList();
+  void bytesThatAreNotUtf8AreKept() {
+    byte[] table = "pr\u00e9nom\nAndr\u00e9\n".getBytes(ISO_8859_1);
+    List<Bytes> items =
+        Inputs.drain(
+            new ItemCut(ItemFormat.CSV, LIMIT)
+                .read(new ByteArrayInputStream(table), "t.csv", first -> {}));
+    assertThat(items.stream().map(Columns::of))
+        .containsExactly(new Columns(List.of("pr\u00e9nom"), List.of(Bytes.latin1("Andr\u00e9"))));
   }
 
   @ParameterizedTest

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListCleaningTest {
   private static final ItemCut LINES = new ItemCut(ItemFormat.LINES, 1000);
   private static final ItemCut OLDER_JOB =
-      LINES.with(new Cleaning(true, false, false, 0, false, null, new InputNotices()));
+      LINES.with(new Cleaning(true, false, 0, false, null, new InputNotices()));
 
   @ParameterizedTest
   @ValueSource(
@@ -115,7 +115,7 @@ class ListCleaningTest {
 
   @Test
   void optionsRemoveBlankLinesSpacesAndLeadingLinesWithoutANotice() {
-    Cleaning all = new Cleaning(true, true, false, 1, true, Trim.BOTH, new InputNotices());
+    Cleaning all = new Cleaning(true, true, 1, true, Trim.BOTH, new InputNotices());
     assertThat(Reading.of(LINES.with(all), "title\n a \n\n \nb\n\n"))
         .isEqualTo(new Reading(List.of("a", "b"), List.of()));
   }

@@ -34,7 +34,6 @@ record Reading(List<String> items, List<String> notices) {
         new Cleaning(
             asked.automatic(),
             asked.skipBlankItems(),
-            asked.latin1Header(),
             asked.skipRows(),
             asked.skipBlank(),
             asked.trim(),

@@ -72,7 +72,7 @@ class TableCleaningTest {
   @ValueSource(strings = {"Trees\n\nname,rate\nelm,1\n", "Trees,\n,\nname,rate\nelm,1\n"})
   void aTitleThatNoPlaceholderExposesIsNamedWithTheOptionThatSkipsIt(String table) {
     assertThatThrownBy(() -> Reading.of(CSV, table)).hasMessageEndingWith("add --skip-rows 2.");
-    Cleaning skipping = new Cleaning(true, true, false, 2, false, null, new InputNotices());
+    Cleaning skipping = new Cleaning(true, true, 2, false, null, new InputNotices());
     assertThat(Reading.of(CSV.with(skipping), table))
         .isEqualTo(new Reading(List.of(ELM), List.of()));
   }
@@ -113,7 +113,7 @@ class TableCleaningTest {
         .singleElement()
         .asString()
         .contains("line 3", "column 2", "--trim");
-    Cleaning trimming = new Cleaning(true, true, false, 0, false, Trim.BOTH, new InputNotices());
+    Cleaning trimming = new Cleaning(true, true, 0, false, Trim.BOTH, new InputNotices());
     assertThat(Reading.of(CSV.with(trimming), "name,rate\n elm , \"1\"\n").items())
         .containsExactly(ELM);
   }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.applied.client.JsonPathTemplate;
-import io.gleaner.coordinator.applied.display.YamlText;
 import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import java.util.List;
 import java.util.Optional;

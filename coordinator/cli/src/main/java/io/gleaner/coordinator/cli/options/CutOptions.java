@@ -270,7 +270,6 @@ public final class CutOptions {
         new Cleaning(
             rule.cleaned(),
             rule.strict(),
-            !rule.strict(),
             skipRows + (skipFirstLine ? 1 : 0),
             skipBlank,
             trim == null ? null : TRIM_SIDES.get(trim),

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.applied.redis;
 
-import io.gleaner.coordinator.applied.objects.StoredObject;
-import io.gleaner.coordinator.applied.objects.WorkerStore;
-import io.gleaner.coordinator.applied.objects.WorkerStore.LeadReply;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.applied.objects.StoredObject;
+import io.gleaner.coordinator.applied.objects.WorkerStore;
+import io.gleaner.coordinator.applied.objects.WorkerStore.LeadReply;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.applied.objects.ObjectKey;
 import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.applied.objects.StoredObject.Owner;

@@ -2,9 +2,9 @@ package io.gleaner.coordinator.applied.display;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import io.gleaner.coordinator.applied.objects.StoredObject;
 import io.gleaner.coordinator.applied.objects.WorkerRecord.PodPhase;
-import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -365,6 +365,9 @@ public final class ResultTable {
       if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
         out.binaryOutputs++;
       }
+      if (!outcome.item().isUtf8()) {
+        out.binaryItems++;
+      }
       List<String> first =
           List.of(
               String.valueOf(index + 1),
@@ -392,6 +395,7 @@ public final class ResultTable {
     private final boolean raw;
     private final List<ItemResult> largeOutputs = new ArrayList<>();
     private long binaryOutputs;
+    private long binaryItems;
     private long escapedCells;
 
     Rows(Consumer<byte[]> out, boolean raw) {
@@ -430,6 +434,11 @@ public final class ResultTable {
         notices.say(
             "not text, and so altered in the table: %s. A file of JSON Lines has every byte: --results FILE.jsonl."
                 .formatted(Texts.count(binaryOutputs, "output")));
+      }
+      if (binaryItems > 0) {
+        notices.say(
+            "not UTF-8, and so altered in the table: %s. Save the list as UTF-8, or keep every byte with --results FILE.jsonl."
+                .formatted(Texts.count(binaryItems, "item")));
       }
       if (escapedCells > 0) {
         notices.say(

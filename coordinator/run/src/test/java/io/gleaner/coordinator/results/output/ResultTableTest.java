@@ -251,6 +251,12 @@ class ResultTableTest {
   }
 
   @Test
+  void itemsThatAreNotUtf8AreCounted() throws IOException {
+    write(folder.resolve("out.csv"), ItemResults.done(0, Bytes.latin1("café"), Bytes.EMPTY));
+    assertThat(notices).singleElement().asString().startsWith("not UTF-8").contains("1 item");
+  }
+
+  @Test
   void anyBytesBecomeText() throws IOException {
     Bytes some = Bytes.wrap(new byte[] {'a', 0, -1, '\r'});
     assertThat(table(ItemResults.done(0, some, some)))

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.backend.ssh;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.applied.manifest.TextEncoding;
+import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.ssh.SshBackend;
 import io.gleaner.coordinator.backend.ssh.SshHost;
@@ -15,7 +15,6 @@ import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.launch.SlotPlan;
 import io.gleaner.coordinator.launch.WorkerProgram;
-import io.gleaner.coordinator.applied.manifest.YamlDocuments;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
