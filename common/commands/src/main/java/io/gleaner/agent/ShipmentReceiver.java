@@ -78,7 +78,7 @@ final class ShipmentReceiver {
     unpack(copy);
     if (!offer.finish().isEmpty()) {
       ProcessBuilder finish = new ProcessBuilder("/bin/sh", "-c", offer.finish(), "sh", found);
-      var _ = preparation.ask("setting the environment up", finish.directory(copy.toFile()));
+      preparation.ask("setting the environment up", finish.directory(copy.toFile()));
     }
   }
 

@@ -194,10 +194,9 @@ public final class Images {
         "pull-" + TextDigest.of(ThisHost.name(), name),
         () -> {
           if (find(engine).isEmpty()) {
-            var _ =
-                preparation.run(
-                    pulling(engine),
-                    tool(engine, "pull", engine == Engine.PODMAN ? withRegistry(name) : name));
+            preparation.run(
+                pulling(engine),
+                tool(engine, "pull", engine == Engine.PODMAN ? withRegistry(name) : name));
           }
         });
     return inspect(engine);
@@ -216,7 +215,7 @@ public final class Images {
         tool(engine, "pull", file.toString(), name.contains("://") ? name : REGISTRY_SCHEME + name);
     pull.environment().put(engine.name() + "_CACHEDIR", downloads.toString());
     pull.environment().remove(engine.name() + "_DISABLE_CACHE");
-    var _ = preparation.run(pulling(engine), pull);
+    preparation.run(pulling(engine), pull);
     Files.writeString(folder.resolve(DIGEST_FILE), SifFiles.digestOfPull(file, downloads));
     own.delete();
   }

@@ -127,7 +127,7 @@ public abstract class SettingOptions {
   }
 
   private static String checked(Setting<?> setting, String text) {
-    var _ = setting.fromArguments(List.of(text));
+    setting.fromArguments(List.of(text));
     return text;
   }
 }

@@ -37,7 +37,7 @@ final class Heartbeat implements AutoCloseable {
       Files.writeString(file, "\n", StandardOpenOption.WRITE);
     } catch (IOException e) {
       // A full disk may refuse the write and still accept a new time.
-      var _ = file.toFile().setLastModified(System.currentTimeMillis());
+      file.toFile().setLastModified(System.currentTimeMillis());
     }
   }
 

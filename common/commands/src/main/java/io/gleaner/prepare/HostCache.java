@@ -145,7 +145,7 @@ final class HostCache {
   private void flush(Path copy) {
     ProcessBuilder sync =
         new ProcessBuilder("/bin/sh", "-c", "sync -f \"$0\" || true", copy.toString());
-    var _ = new Preparation(root, sentence -> {}).ask("writing to the disk", sync);
+    new Preparation(root, sentence -> {}).ask("writing to the disk", sync);
   }
 
   /** Removes the copies that nobody has used for their lifetime, as far as that is possible. */

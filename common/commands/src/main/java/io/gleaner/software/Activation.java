@@ -65,9 +65,7 @@ public record Activation(Path folder, Map<String, String> variables) {
         copy -> {
           files.copyTo(copy);
           ProcessBuilder tool = tool(env, basicVariables(copy, env), "./" + Software.PREPARE);
-          var _ =
-              preparation.run(
-                  "running the software's prepare script", tool.directory(copy.toFile()));
+          preparation.run("running the software's prepare script", tool.directory(copy.toFile()));
         };
     return Software.at(preparation.once(name, script).toString());
   }

@@ -71,11 +71,9 @@ public final class OutputFolders {
       Path file = state.file(LIST);
       byte[] bytes = Bytes.latin1("\0" + entry.latin1()).array();
       try {
-        var _ =
-            DiskSpace.insist(
-                file,
-                () ->
-                    Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+        DiskSpace.insist(
+            file,
+            () -> Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
       } catch (IOException e) {
         throw FileErrors.writing(file, e);
       }

@@ -56,6 +56,6 @@ public final class SpareThreads implements AutoCloseable {
   @Override
   public void close() {
     pool.shutdown();
-    var _ = timer.shutdownNow();
+    timer.shutdownNow();
   }
 }

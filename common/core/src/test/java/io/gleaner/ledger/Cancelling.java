@@ -80,7 +80,7 @@ final class Cancelling {
             || (size > 0 && draft.state.leases.containsKey(Chunk.of(index, size)));
     if (!draft.state.phase.terminal()
         && !(held && draft.has(LedgerRule.ONLY_IDLE_ITEMS_ARE_BURIED))) {
-      var _ = Chunks.leave(draft, index);
+      Chunks.leave(draft, index);
       Claiming.buryIdle(draft, index, item.body(), "", reason);
       draft.state.suspended &= !draft.state.phase.terminal();
     }

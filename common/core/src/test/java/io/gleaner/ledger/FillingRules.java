@@ -142,7 +142,7 @@ abstract class FillingRules extends LedgerFixture {
     BitSet kept = BitSet.valueOf(new long[] {0b11_1111_1001});
     ask(ledger, new LedgerRequest.Keep(0, kept));
     ask(ledger, new LedgerRequest.Keep(0, BitSet.valueOf(new long[] {0b110})));
-    var _ = granted(ledger, "w", 2);
+    granted(ledger, "w", 2);
     for (long index = 0; index < 3; index++) {
       ask(ledger, new LedgerRequest.Reject(0, new WorkItem(index, Bytes.utf8("a")), "no input"));
     }

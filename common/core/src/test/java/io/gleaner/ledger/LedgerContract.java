@@ -277,7 +277,7 @@ public abstract class LedgerContract extends SubmissionRules {
     IntSupplier heard =
         () -> {
           // A reply arrives after all earlier notifications of its connection.
-          var _ = summary(collector);
+          summary(collector);
           return wakeups.getAndSet(0);
         };
     assertThat(heard.getAsInt()).as("on subscribing").isOne();

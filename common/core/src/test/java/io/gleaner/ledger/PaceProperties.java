@@ -57,7 +57,7 @@ class PaceProperties {
     state = LedgerState.NOTHING;
     now = 1_700_000_000 * SECOND;
     claims = 0;
-    var _ = ask(new LedgerRequest.Open("uid", Specs.paced(Specs.of("p"), step)));
+    ask(new LedgerRequest.Open("uid", Specs.paced(Specs.of("p"), step)));
     long from = now;
     long[] turns = new long[workers];
     // The workers start either together, or one after another as on a small machine.

@@ -17,11 +17,10 @@ class PauseReportTest {
     Commit commit = new Commit(failed.grant(), 1, failed.item(), failed.outcome(), 0, 5_000);
     for (CommitOutcome answer :
         List.of(new CommitOutcome.RetryAfter(1_000), new CommitOutcome.WaitsAlone(9_000))) {
-      var _ =
-          PauseReport.of(commit, answer, ItemNames.WITHOUT_KEY)
-              .sendTo(streams)
-              .toCompletableFuture()
-              .join();
+      PauseReport.of(commit, answer, ItemNames.WITHOUT_KEY)
+          .sendTo(streams)
+          .toCompletableFuture()
+          .join();
     }
 
     assertThat(PauseReport.parse(PauseReport.read(streams, 0).toCompletableFuture().join()))

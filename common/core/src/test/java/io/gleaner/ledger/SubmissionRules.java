@@ -234,7 +234,7 @@ abstract class SubmissionRules extends BacklogRules {
     assertThat(take(ledger, 5, 1L)).containsExactly("b", "c");
     assertThat(submission(ledger).delayed()).isEqualTo(3);
 
-    var _ = granted(ledger, "w", 0);
+    granted(ledger, "w", 0);
     assertThat(take(ledger, 5, 0L)).isEmpty();
 
     pass(SUBMITTED.shortLeaseMillis() + 1);

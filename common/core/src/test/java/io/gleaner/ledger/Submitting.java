@@ -51,7 +51,7 @@ final class Submitting {
         && draft.has(DELETED_JOBS_STAY_DELETED)) {
       return new Declined();
     }
-    var _ = Filling.create(draft, new LedgerRequest.Open(submit.uid(), submit.spec()));
+    Filling.create(draft, new LedgerRequest.Open(submit.uid(), submit.spec()));
     state.submitted = true;
     state.keepMillis = submit.keepMillis();
     state.parameters = submit.parameters();

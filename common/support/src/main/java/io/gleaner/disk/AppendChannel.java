@@ -141,7 +141,7 @@ public final class AppendChannel implements Closeable {
     try {
       ByteBuffer rest = ByteBuffer.wrap(bytes);
       while (rest.hasRemaining()) {
-        var _ = channel.write(rest, at + rest.position());
+        channel.write(rest, at + rest.position());
       }
     } catch (IOException e) {
       throw FileErrors.writing(path, e);

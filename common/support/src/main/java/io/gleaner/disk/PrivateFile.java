@@ -102,7 +102,7 @@ public record PrivateFile(Path path) {
   public void makeFolders() throws IOException {
     for (int tries = 1; ; tries++) {
       try {
-        var _ = Files.createDirectories(attemptFolder());
+        Files.createDirectories(attemptFolder());
         return;
       } catch (NoSuchFileException e) {
         // Another attempt at the same item has just ended and removed the empty parent folder, so

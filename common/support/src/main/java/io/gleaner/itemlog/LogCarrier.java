@@ -27,17 +27,16 @@ public record LogCarrier(LongFunction<LogFolder> destination) {
    */
   public void carry(LogFolder from, LongUnaryOperator newIndex) throws IOException {
     for (Path journal : from.journals()) {
-      var _ =
-          LogFile.read(
-              journal,
-              0,
-              batch -> {
-                try {
-                  carry(from, LogCodec.decode(batch.content().array()), newIndex);
-                } catch (IOException e) {
-                  throw FileErrors.writing("the copy of " + journal, e);
-                }
-              });
+      LogFile.read(
+          journal,
+          0,
+          batch -> {
+            try {
+              carry(from, LogCodec.decode(batch.content().array()), newIndex);
+            } catch (IOException e) {
+              throw FileErrors.writing("the copy of " + journal, e);
+            }
+          });
     }
   }
 

@@ -26,7 +26,7 @@ public record LogFolder(AttemptFolder attempts) {
 
   /** Creates the folder if necessary. Fails if the Job's state folder is gone. */
   void create() throws IOException {
-    var _ = attempts.create(KIND);
+    attempts.create(KIND);
   }
 
   Path journal(String name) {

@@ -263,7 +263,7 @@ public final class CommandWords {
   private boolean usesItem(String word) {
     CommandWords whole = new CommandWords(List.of(), itemOnStdin, false, style, Set.of());
     Expansion expansion = new Expansion(whole, ANY_ITEM, false);
-    var _ = expansion.mark(word);
+    expansion.mark(word);
     return expansion.usedItem();
   }
 
@@ -342,7 +342,7 @@ public final class CommandWords {
     expansion.reportColumnsTo(positions::add);
     words.forEach(expansion::markWord);
     if (mayAppend() && !expansion.usedItem()) {
-      var _ = expansion.wholeItem();
+      expansion.wholeItem();
     }
     texts.stream().map(Bytes::latin1).forEach(expansion::mark);
     return positions;

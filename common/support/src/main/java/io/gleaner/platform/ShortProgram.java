@@ -92,7 +92,7 @@ public final class ShortProgram {
     ByteArrayOutputStream errors = collect(process.getErrorStream(), errorLines, pipes);
     End end = await(process::waitFor, timeout, interruptible);
     if (end == End.EXITED) {
-      var _ = await(pipes::await, PIPE_TIMEOUT, /* interruptible= */ false);
+      await(pipes::await, PIPE_TIMEOUT, /* interruptible= */ false);
     } else {
       stop(process);
     }
@@ -114,7 +114,7 @@ public final class ShortProgram {
     List<ProcessHandle> children = process.descendants().toList();
     children.forEach(ProcessHandle::destroy);
     process.toHandle().destroy();
-    var _ = await(process::waitFor, GRACE, /* interruptible= */ false);
+    await(process::waitFor, GRACE, /* interruptible= */ false);
     children.forEach(ProcessHandle::destroyForcibly);
     process.toHandle().destroyForcibly();
   }

@@ -126,9 +126,7 @@ public final class ItemNeeds {
     for (; next != null; next = items.get()) {
       WorkItem item = next;
       for (Source source : sources) {
-        bad.check(() -> {
-          var _ = apply(source, item, settings);
-        });
+        bad.check(() -> apply(source, item, settings));
       }
       bad.check(() -> otherCell.accept(item));
       unseen.removeIf(source -> source.value().hasColumns(item));

@@ -333,7 +333,7 @@ public final class SettingsCheck {
               .formatted(target.name(), naming.of(target.setting())));
     }
     try {
-      var _ = target.apply(settings, text);
+      target.apply(settings, text);
     } catch (GleanerException e) {
       refuse(ITEM_DEFAULT, "has a wrong value for %s: %s".formatted(target.name(), e.getMessage()));
     }

@@ -252,7 +252,7 @@ final class CommandParser {
     int script = words.get(0).equals("trap") && words.size() > 2 ? 1 : ShellCall.scriptIndex(words);
     if (script >= 0 && !command.get(script).slots.isEmpty()) {
       ScriptCursor inner = new ScriptCursor(words.get(script));
-      var _ = script(inner);
+      script(inner);
       List<Slot> outer = command.get(script).slots;
       for (int i = 0; i < outer.size(); i++) {
         outer.get(i).inner = inner.slots.get(i);

@@ -63,7 +63,7 @@ public record ScriptOutline(
   public static Optional<ScriptOutline> of(String script) {
     Reader reader = new Reader(script);
     try {
-      var _ = CommandParser.script(new ScriptCursor(script, reader));
+      CommandParser.script(new ScriptCursor(script, reader));
     } catch (StackOverflowError nestedTooDeeply) {
       return Optional.empty();
     }
@@ -150,7 +150,7 @@ public record ScriptOutline(
 
     @Override
     public void enter(boolean hasCommands) {
-      var _ = blocks.getFirst().continueCommand();
+      blocks.getFirst().continueCommand();
       blocks.push(new Block(/* isShell= */ true, blocks.size() == 1, pipes.size()));
     }
 
@@ -245,7 +245,7 @@ public record ScriptOutline(
 
     @Override
     public void arithmetic(String typed) {
-      var _ = blocks.getFirst().continueCommand();
+      blocks.getFirst().continueCommand();
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class ShellSyntax {
 
     Collector(String text) {
       try {
-        var _ = CommandParser.script(new ScriptCursor(text, this));
+        CommandParser.script(new ScriptCursor(text, this));
       } catch (StackOverflowError nestedTooDeeply) {
         isWhole = false;
       }
@@ -172,7 +172,7 @@ public final class ShellSyntax {
       // The parser looks into backquotes only if they hold a placeholder.
       if (typed.length() > 1 && typed.startsWith("`") && typed.indexOf(ShellScript.MARKER) < 0) {
         String inner = typed.substring(1, typed.length() - 1).replaceAll("\\\\([\\\\`$])", "$1");
-        var _ = CommandParser.script(new ScriptCursor(inner, this));
+        CommandParser.script(new ScriptCursor(inner, this));
       }
     }
 

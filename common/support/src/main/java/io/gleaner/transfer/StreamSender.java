@@ -59,7 +59,7 @@ public final class StreamSender {
       throw new InterruptedIOException("interrupted");
     } finally {
       // The reader removes the stream later if this call is lost.
-      var _ = streams.remove(name);
+      streams.remove(name);
     }
   }
 

@@ -65,7 +65,7 @@ public final class TransferWindow {
   public Turn awaitTurn(int bytes, BooleanSupplier stopped) throws InterruptedIOException {
     Turn turn = enqueue(bytes);
     try {
-      var _ = StreamReplies.await(turn.admitted, stopped);
+      StreamReplies.await(turn.admitted, stopped);
       return turn;
     } catch (InterruptedIOException | RuntimeException e) {
       turn.close();

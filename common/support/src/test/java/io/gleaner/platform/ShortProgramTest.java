@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ShortProgramTest {
   @AfterEach
   void clearInterrupt() {
-    var _ = Thread.interrupted();
+    Thread.interrupted();
   }
 
   @Test

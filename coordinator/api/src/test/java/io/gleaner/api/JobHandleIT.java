@@ -115,7 +115,7 @@ class JobHandleIT {
     try (Job job = on("a").items(List.of("slow", "slow")).fill();
         RunningWorker worker = worker(this::handle).start()) {
       started.await();
-      var _ = job.results();
+      job.results();
       job.delete();
 
       assertThat(running).isFalse();

@@ -60,8 +60,8 @@ class JsonTimesIT {
   void itemsAndResultsKeepTheirOffsetAndZoneAlsoAfterARefresh() {
     assertThat(run(job().jsonItems(ORDERS))).isEqualTo(ORDERS);
     assertThat(run(job().jsonItems(ORDERS.stream()))).isEqualTo(ORDERS);
-    List<Order> unused = run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
-    unused = run(job().jsonItems(Stream.of(order(1), order(2), order(3), order(4))).refresh());
+    run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
+    run(job().jsonItems(Stream.of(order(1), order(2), order(3), order(4))).refresh());
 
     assertThat(handled).containsExactlyInAnyOrder(order(1), order(2), order(3), order(4));
   }
@@ -82,7 +82,7 @@ class JsonTimesIT {
 
     assertThat(run(job().jsonItems(ORDERS))).isEqualTo(first);
     assertThat(run(job().jsonItems(ORDERS.stream()))).isEqualTo(first);
-    var _ = run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
+    run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
     assertThat(handled).extracting(Order::id).containsExactlyInAnyOrder(1, 2, 3);
   }
 

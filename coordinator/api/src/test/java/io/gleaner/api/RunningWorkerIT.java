@@ -105,15 +105,14 @@ class RunningWorkerIT {
     private Service() {}
 
     public static void main(String[] args) {
-      var _ =
-          Gleaner.worker(args[0])
-              .handler((context, item) -> {
-                System.out.print("!");
-                System.out.flush();
-                Thread.currentThread().join();
-                return item;
-              })
-              .start();
+      Gleaner.worker(args[0])
+          .handler((context, item) -> {
+            System.out.print("!");
+            System.out.flush();
+            Thread.currentThread().join();
+            return item;
+          })
+          .start();
     }
   }
 

@@ -65,7 +65,7 @@ class SubmitIT extends ClientFixture {
         Stream.of(replica(), replica(), replica())
             .map(it -> threads.submit(() -> it.job(name).items(growing).submit()))
             .toList();
-    var _ = worker(client).concurrency(4).start();
+    worker(client).concurrency(4).start();
 
     int created = 0;
     for (Future<Job> each : submissions) {
@@ -85,7 +85,7 @@ class SubmitIT extends ClientFixture {
 
   @Test
   void aListThatThrowsRunsNothingAndLeavesNothing() throws InterruptedException {
-    var _ = worker(client).start();
+    worker(client).start();
     RuntimeException failure = new IllegalStateException("the query has failed");
     CompletableFuture<JobSnapshot> tried = new CompletableFuture<>();
     List<Thread> readers = new CopyOnWriteArrayList<>();
@@ -114,7 +114,7 @@ class SubmitIT extends ClientFixture {
   @Test
   void noWorkerOfAnyKindSeesAJobBeforeItsListIsComplete() throws Exception {
     List<String> notices = new CopyOnWriteArrayList<>();
-    var _ = worker(client).concurrency(4).start();
+    worker(client).concurrency(4).start();
     Future<Job> submission =
         threads.submit(() -> replica().job(name).items(this::pausingList).submit());
     awaitPublished(name);
@@ -154,7 +154,7 @@ class SubmitIT extends ClientFixture {
 
     Job winner = client.job(name).items(List.of("new")).submit();
     go.complete(true);
-    var _ = worker(client).start();
+    worker(client).start();
 
     assertThat(winner.created()).isTrue();
     assertThat(slow.get().created()).isFalse();
@@ -201,7 +201,7 @@ class SubmitIT extends ClientFixture {
   void suppliedJsonItemsKeepTheirZone() throws InterruptedException {
     Order order = new Order(ZonedDateTime.parse("2027-01-01T00:30+01:00[Europe/Berlin]"));
     List<Order> received = new CopyOnWriteArrayList<>();
-    var _ = worker(client).jsonHandler(Order.class, (context, it) -> received.add(it)).start();
+    worker(client).jsonHandler(Order.class, (context, it) -> received.add(it)).start();
 
     client.job(name).jsonItems(() -> Stream.of(order)).submit().await();
 
@@ -283,12 +283,11 @@ class SubmitIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void aFailureCanBeWrittenAsJson() throws Exception {
-    var _ =
-        worker(replica())
-            .handler((context, item) -> {
-              throw new PermanentFailure("no address");
-            })
-            .start();
+    worker(replica())
+        .handler((context, item) -> {
+          throw new PermanentFailure("no address");
+        })
+        .start();
     Job job = client.job(name).items(List.of("bad")).submit();
     job.await();
 

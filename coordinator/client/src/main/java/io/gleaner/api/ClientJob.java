@@ -149,9 +149,8 @@ final class ClientJob implements Job {
   public void cancelItems(long... indexes) {
     List<Long> checked = RunnerJob.checked(indexes);
     control(
-        (session, call) -> {
-          var _ = ItemStates.cancel(session, checked, at -> ItemStates.noSuchItem(session, at));
-        },
+        (session, call) ->
+            ItemStates.cancel(session, checked, at -> ItemStates.noSuchItem(session, at)),
         attached -> attached.cancelItems(indexes));
   }
 
@@ -175,9 +174,8 @@ final class ClientJob implements Job {
   @Override
   public void retry() {
     control(
-        (session, call) -> {
-          var _ = new SubmittedRetry(client.servers(), session, call::progressed).retry(List.of());
-        },
+        (session, call) ->
+            new SubmittedRetry(client.servers(), session, call::progressed).retry(List.of()),
         Job::retry);
   }
 
@@ -202,23 +200,22 @@ final class ClientJob implements Job {
    */
   private void control(
       BiConsumer<JobSession, BoundedCalls.Call> ofSubmitted, Consumer<Job> ofOtherKind) {
-    var _ =
-        ask((session, call) -> {
-          if (job.spec().isSubmitted()) {
-            ofSubmitted.accept(session, call);
-            return true;
-          }
-          var _ = session.summary();
-          try (Job attached =
-              new JobBuilder(job.name())
-                  .servers(client.servers().endpoints())
-                  .attach("Controlling a Job that was not submitted")) {
-            // This throws if the name has passed to a later Job.
-            var _ = session.summary();
-            ofOtherKind.accept(attached);
-          }
-          return true;
-        });
+    ask((session, call) -> {
+      if (job.spec().isSubmitted()) {
+        ofSubmitted.accept(session, call);
+        return true;
+      }
+      session.summary();
+      try (Job attached =
+          new JobBuilder(job.name())
+              .servers(client.servers().endpoints())
+              .attach("Controlling a Job that was not submitted")) {
+        // This throws if the name has passed to a later Job.
+        session.summary();
+        ofOtherKind.accept(attached);
+      }
+      return true;
+    });
   }
 
   private <T> T ask(BiFunction<JobSession, BoundedCalls.Call, T> question) {

@@ -37,7 +37,7 @@ record HandlerObjects(Json json) {
     return (context, item) -> {
       T value =
           isOf070 ? readOrFailForGood(Json.OF_070, item, type) : readOrFailAttempt(item, type);
-      var _ = handler.handle(context, value);
+      handler.handle(context, value);
       return null;
     };
   }

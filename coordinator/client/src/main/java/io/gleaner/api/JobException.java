@@ -35,10 +35,9 @@ public sealed class JobException extends RuntimeException permits ServersUnavail
   }
 
   static void translating(Runnable work) {
-    var _ =
-        translating(() -> {
-          work.run();
-          return true;
-        });
+    translating(() -> {
+      work.run();
+      return true;
+    });
   }
 }

@@ -38,7 +38,7 @@ public final class SshWorkers extends Workers {
    */
   public static SshWorkers hosts(String... hosts) {
     SshWorkers workers = new SshWorkers(List.of(hosts), "", "", null);
-    var _ = checked(workers.place, "SshWorkers");
+    checked(workers.place, "SshWorkers");
     return workers;
   }
 

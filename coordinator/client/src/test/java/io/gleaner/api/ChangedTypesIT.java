@@ -37,7 +37,7 @@ class ChangedTypesIT extends ClientFixture {
     await(() -> refusal.isDone() && job.summary().succeeded() == 1);
     old.close();
 
-    var _ = worker(client).jsonHandler(New.class, (context, item) -> seen.add(item)).start();
+    worker(client).jsonHandler(New.class, (context, item) -> seen.add(item)).start();
 
     assertThat(job.await().state()).isEqualTo(JobSummary.State.COMPLETE);
     assertThat(seen).containsExactly(new Old(1), new New(2, "iban"));
@@ -46,11 +46,10 @@ class ChangedTypesIT extends ClientFixture {
 
   @Test
   void anItemThatNobodyCanReadUsesItsAttemptsAndIsNoOutage() throws InterruptedException {
-    var _ =
-        worker(client)
-            .waitOn(IOException.class)
-            .jsonHandler(Old.class, (context, item) -> null)
-            .start();
+    worker(client)
+        .waitOn(IOException.class)
+        .jsonHandler(Old.class, (context, item) -> null)
+        .start();
 
     Job job = twoQuickAttempts().items(List.of("{\"orderId\":1.5}")).submit();
 
@@ -67,12 +66,12 @@ class ChangedTypesIT extends ClientFixture {
     RunningWorker old =
         worker(replica())
             .handler((context, item) -> {
-              var _ = context.parameters(Old.class);
+              context.parameters(Old.class);
               return null;
             })
             .onEnd(end -> {
               called.complete(true);
-              var _ = end.parameters(Old.class);
+              end.parameters(Old.class);
             })
             .start();
     Job job = twoQuickAttempts().parameters(parameters).items(ids(1)).submit();
@@ -83,7 +82,7 @@ class ChangedTypesIT extends ClientFixture {
     assertThat(List.of(failure.error(), failure.errorOutput(), stored(name).toString()))
         .allSatisfy(it -> assertThat(it).contains("the member redact").doesNotContain("secret"));
     CompletableFuture<New> atEnd = new CompletableFuture<>();
-    var _ = worker(client).onEnd(end -> atEnd.complete(end.parameters(New.class))).start();
+    worker(client).onEnd(end -> atEnd.complete(end.parameters(New.class))).start();
     await(atEnd::isDone);
     assertThat(atEnd).isCompletedWithValue(parameters);
   }
@@ -95,13 +94,11 @@ class ChangedTypesIT extends ClientFixture {
     GleanerClient own =
         replica(Gleaner.connect(broker(), redis.uri(), Jackson3Conversion.of(mapper)));
     List<Old> seen = new CopyOnWriteArrayList<>();
-    var _ =
-        worker(own)
-            .jsonHandler(
-                Old.class,
-                (context, item) -> seen.addAll(List.of(item, context.parameters(Old.class))))
-            .onEnd(end -> seen.add(end.parameters(Old.class)))
-            .start();
+    worker(own)
+        .jsonHandler(
+            Old.class, (context, item) -> seen.addAll(List.of(item, context.parameters(Old.class))))
+        .onEnd(end -> seen.add(end.parameters(Old.class)))
+        .start();
 
     Job job = own.job(name).parameters(new Old(2)).jsonItems(() -> Stream.of(new Old(1))).submit();
 

@@ -83,16 +83,15 @@ class ClientWorkerIT extends ClientFixture {
     Job suspended = client.job(prefix + "suspended").items(List.of("later")).submit();
     suspended.suspend();
     client.job(prefix + "stalled").items(List.of("fails")).retryDelay(Duration.ofHours(1)).submit();
-    var _ =
-        worker(client)
-            .handler((context, item) -> {
-              ran.add(item.text());
-              if (item.text().equals("fails")) {
-                throw new IOException("later");
-              }
-              return Bytes.EMPTY;
-            })
-            .start();
+    worker(client)
+        .handler((context, item) -> {
+          ran.add(item.text());
+          if (item.text().equals("fails")) {
+            throw new IOException("later");
+          }
+          return Bytes.EMPTY;
+        })
+        .start();
     await(() -> ran.size() == 1);
 
     client.job(name).items(List.of("next")).submit().await();
@@ -105,7 +104,7 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   void onEndRunsOnceOverAllReplicasAndAgainAfterARetryIntoNewQueues() throws Exception {
     for (GleanerClient each : List.of(client, replica(), replica())) {
-      var _ = worker(each).handler(failingWhileBroken).onEnd(ends::add).start();
+      worker(each).handler(failingWhileBroken).onEnd(ends::add).start();
     }
     Job job = client.job(name).items(ids(LARGE)).submit();
     assertThat(job.await().state()).isEqualTo(State.FAILED);
@@ -130,16 +129,15 @@ class ClientWorkerIT extends ClientFixture {
     job.cancel();
 
     List<Boolean> existed = new CopyOnWriteArrayList<>();
-    var _ =
-        worker(replica())
-            .onEnd(end -> {
-              existed.add(client.find(name).isPresent());
-              if (existed.size() == 1) {
-                throw new IOException("the mail server is down");
-              }
-              ends.add(end);
-            })
-            .start();
+    worker(replica())
+        .onEnd(end -> {
+          existed.add(client.find(name).isPresent());
+          if (existed.size() == 1) {
+            throw new IOException("the mail server is down");
+          }
+          ends.add(end);
+        })
+        .start();
 
     await(() -> !isStored(name));
     assertThat(existed).containsExactly(true, true);
@@ -151,7 +149,7 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void aJobIsDeletedOnlyWhenItsTimeIsUp() {
-    var _ = worker(client).start();
+    worker(client).start();
     client.job(name).items(ids(1)).keepFor(Duration.ofDays(7)).submit();
     client.job(prefix + "brief").items(ids(1)).keepFor(Duration.ofSeconds(2)).submit();
 
@@ -163,18 +161,17 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void onEndMayRetryAndDeleteItsOwnJob() {
-    var _ =
-        worker(client)
-            .handler(failingWhileBroken)
-            .onEnd(end -> {
-              Job job = client.find(end.name()).orElseThrow();
-              if (broken.getAndSet(false)) {
-                job.retry();
-              } else {
-                job.delete();
-              }
-            })
-            .start();
+    worker(client)
+        .handler(failingWhileBroken)
+        .onEnd(end -> {
+          Job job = client.find(end.name()).orElseThrow();
+          if (broken.getAndSet(false)) {
+            job.retry();
+          } else {
+            job.delete();
+          }
+        })
+        .start();
 
     client.job(name).items(ids(2)).submit();
 
@@ -195,7 +192,7 @@ class ClientWorkerIT extends ClientFixture {
             .start();
     client.job(name).items(ids(1)).lease(SHORT_LEASE).submit();
     begun.await();
-    var _ = worker(replica()).onEnd(ends::add).start();
+    worker(replica()).onEnd(ends::add).start();
 
     first.close();
 
@@ -220,7 +217,7 @@ class ClientWorkerIT extends ClientFixture {
       ledger.send(new LedgerRequest.StepDown(token));
     }
 
-    var _ = worker(client).start();
+    worker(client).start();
 
     assertThat(job.await().succeeded()).isEqualTo(LARGE);
   }
@@ -242,7 +239,7 @@ class ClientWorkerIT extends ClientFixture {
       queue.admin().create();
     }
 
-    var _ = worker(client).onEnd(ends::add).start();
+    worker(client).onEnd(ends::add).start();
 
     await(() -> !isStored(name) && ends.size() == 1);
     assertThat(queuesExist(abandoned)).isFalse();
@@ -257,7 +254,7 @@ class ClientWorkerIT extends ClientFixture {
     }
     client.job(prefix + "late").items(ids(1)).deadline(Duration.ofMillis(1)).submit();
 
-    var _ = worker(client).onEnd(ends::add).start();
+    worker(client).onEnd(ends::add).start();
 
     assertThat(lost.await().reason()).isEqualTo("ItemsLost");
     await(() -> ends.size() == 2);
@@ -308,18 +305,17 @@ class ClientWorkerIT extends ClientFixture {
             throw new IllegalStateException("a listener's exception changes nothing");
           }
         };
-    var _ =
-        worker(client)
-            .concurrency(4)
-            .listener(counting)
-            .onEnd(ends::add)
-            .handler((context, item) -> {
-              if (item.text().equals("1")) {
-                throw new IOException("broken");
-              }
-              return Bytes.EMPTY;
-            })
-            .start();
+    worker(client)
+        .concurrency(4)
+        .listener(counting)
+        .onEnd(ends::add)
+        .handler((context, item) -> {
+          if (item.text().equals("1")) {
+            throw new IOException("broken");
+          }
+          return Bytes.EMPTY;
+        })
+        .start();
 
     client.job(name).items(ids(3_000)).maxAttempts(2).retryDelay(Duration.ZERO).submit();
 
@@ -333,7 +329,7 @@ class ClientWorkerIT extends ClientFixture {
   void aClientThatIsClosedWhileItConnectsLeavesNoWatcher() {
     for (int i = 0; i < 10; i++) {
       try (GleanerClient brief = replica()) {
-        var _ = worker(brief).start();
+        worker(brief).start();
       }
     }
 

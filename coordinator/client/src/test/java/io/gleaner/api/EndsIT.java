@@ -28,14 +28,14 @@ class EndsIT extends ClientFixture {
   void aWorkerWithoutOnEndLeavesTheEndsOfAClientWithOneAlone() throws InterruptedException {
     WorkerBuilder notStarted = worker(client).onEnd(end -> ends.add(end.name()));
     GleanerClient older = replica();
-    var _ = worker(older).start();
+    worker(older).start();
 
     Job marked = client.job(name).items(ids(2)).submit();
     marked.await();
     Job unmarked = older.job(name + "2").items(ids(2)).submit();
     await(() -> unmarked.summary().endHandled());
     assertThat(marked.summary().endHandled()).isFalse();
-    var _ = notStarted.start();
+    notStarted.start();
 
     await(() -> marked.summary().endHandled());
     assertThat(ends).containsExactly(name);
@@ -47,7 +47,7 @@ class EndsIT extends ClientFixture {
     Job job = older.job(name).items(ids(2)).submit();
     job.suspend();
 
-    var _ = worker(client).onEnd(end -> {}).start();
+    worker(client).onEnd(end -> {}).start();
 
     await(() -> stored(name).submission().orElseThrow().end().needsCallback());
   }
@@ -80,15 +80,14 @@ class EndsIT extends ClientFixture {
   @Test
   void anOnEndThatHangsDoesNotHoldUpTheNextOne() throws InterruptedException {
     CountDownLatch hanging = new CountDownLatch(1);
-    var _ =
-        worker(client)
-            .onEnd(end -> {
-              if (end.name().equals(name)) {
-                hanging.countDown();
-                new CountDownLatch(1).await();
-              }
-            })
-            .start();
+    worker(client)
+        .onEnd(end -> {
+          if (end.name().equals(name)) {
+            hanging.countDown();
+            new CountDownLatch(1).await();
+          }
+        })
+        .start();
     client.job(name).items(ids(1)).submit();
     hanging.await();
 
@@ -101,7 +100,7 @@ class EndsIT extends ClientFixture {
   void theSubmitterReportsAJobThatNoWorkerMatchesUntilOneDoes() {
     GleanerClient impatient =
         replica(new GleanerClient(endpoints(), Json.STANDARD, Duration.ofSeconds(3)));
-    var _ = impatient.worker(prefix + "export-*").handler(recording).listener(listener).start();
+    impatient.worker(prefix + "export-*").handler(recording).listener(listener).start();
 
     impatient.job(prefix + "exports-17").items(ids(1)).submit();
 
@@ -109,7 +108,7 @@ class EndsIT extends ClientFixture {
     assertThat(impatient.standstills().values())
         .extracting(Standstill::cause)
         .containsExactly("NoWorker");
-    var _ = worker(client).start();
+    worker(client).start();
     await(() -> impatient.standstills().isEmpty());
   }
 }

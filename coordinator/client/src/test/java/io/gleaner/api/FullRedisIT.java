@@ -44,14 +44,13 @@ class FullRedisIT extends ClientFixture {
   void aRunningJobIsDeleted() throws InterruptedException {
     CountDownLatch running = new CountDownLatch(1);
     Job job = client.job(name).items(ids(3)).submit();
-    var _ =
-        worker(client)
-            .handler((context, item) -> {
-              running.countDown();
-              new CountDownLatch(1).await();
-              return item;
-            })
-            .start();
+    worker(client)
+        .handler((context, item) -> {
+          running.countDown();
+          new CountDownLatch(1).await();
+          return item;
+        })
+        .start();
     running.await();
     fillRedis();
 
@@ -78,7 +77,7 @@ class FullRedisIT extends ClientFixture {
     job.cancel();
     fillRedis();
 
-    var _ = worker(client).start();
+    worker(client).start();
 
     await(() -> !isStored(name));
   }

@@ -80,7 +80,7 @@ class InterruptedChangesIT extends ClientFixture {
   private JobSnapshot cancelledWithALiveWorker() {
     Job job = client.job(name).items(ids(LARGE)).submit();
     try (LedgerCalls ledger = ledgerOf(stored(name))) {
-      var _ = ledger.send(new LedgerRequest.Register(Samples.worker("slow")));
+      ledger.send(new LedgerRequest.Register(Samples.worker("slow")));
     }
     job.cancel();
     return stored(name);

@@ -30,16 +30,15 @@ class OutagesIT extends ClientFixture {
     assertThat(LedgerParameters.of(spec).limitsLosses()).isTrue();
     assertThat(LedgerParameters.of(stored(prefix + "own").spec()).limitsLosses()).isFalse();
 
-    var _ =
-        client
-            .worker(name)
-            .handler((context, item) -> {
-              if (context.attempt() < 10) {
-                throw new ConnectException("Connection refused");
-              }
-              return Bytes.EMPTY;
-            })
-            .start();
+    client
+        .worker(name)
+        .handler((context, item) -> {
+          if (context.attempt() < 10) {
+            throw new ConnectException("Connection refused");
+          }
+          return Bytes.EMPTY;
+        })
+        .start();
     Job job = client.job(name).items(ids(3)).retryDelay(Duration.ZERO).submit();
 
     assertThat(job.await().state()).isEqualTo(State.COMPLETE);
@@ -50,17 +49,16 @@ class OutagesIT extends ClientFixture {
     AtomicInteger calls = new AtomicInteger();
     AtomicBoolean isBack = new AtomicBoolean();
     Job job = client.job(name).items(ids(4_000)).maxAttempts(1).submit();
-    var _ =
-        worker(client)
-            .concurrency(2)
-            .waitOn(ConnectException.class)
-            .handler((context, item) -> {
-              if (calls.incrementAndGet() > 2_000 && !isBack.get()) {
-                throw new UncheckedIOException(new ConnectException("Connection refused"));
-              }
-              return Bytes.EMPTY;
-            })
-            .start();
+    worker(client)
+        .concurrency(2)
+        .waitOn(ConnectException.class)
+        .handler((context, item) -> {
+          if (calls.incrementAndGet() > 2_000 && !isBack.get()) {
+            throw new UncheckedIOException(new ConnectException("Connection refused"));
+          }
+          return Bytes.EMPTY;
+        })
+        .start();
 
     await(() -> job.standstill().orElseThrow().message().contains("Connection refused"));
     assertThat(job.standstill().map(Standstill::cause).orElse("Paused")).isEqualTo("Paused");
@@ -72,16 +70,15 @@ class OutagesIT extends ClientFixture {
 
   @Test
   void aPauseThatAHandlerAsksForIsKeptUnlessARuleSaysOtherwise() throws Exception {
-    var _ =
-        worker(client)
-            .handler((context, item) -> {
-              ran.add(context.job());
-              if (ran.size() <= 3 || !context.job().equals(name)) {
-                throw new AttemptFailure(75, "away", null, Duration.ofMillis(50));
-              }
-              return Bytes.EMPTY;
-            })
-            .start();
+    worker(client)
+        .handler((context, item) -> {
+          ran.add(context.job());
+          if (ran.size() <= 3 || !context.job().equals(name)) {
+            throw new AttemptFailure(75, "away", null, Duration.ofMillis(50));
+          }
+          return Bytes.EMPTY;
+        })
+        .start();
 
     Job paused = client.job(name).items(ids(1)).maxAttempts(1).retryDelay(Duration.ZERO).submit();
     assertThat(paused.await().state()).isEqualTo(State.COMPLETE);
@@ -94,7 +91,7 @@ class OutagesIT extends ClientFixture {
   @Test
   void goodItemsDoNotWaitForTheRetriesOfMoreBadOnesThanAWorkerCanHold() {
     Job job = submitLargeItems(2_400);
-    var _ = failing(index -> index % 3 == 0).start();
+    failing(index -> index % 3 == 0).start();
 
     await(() -> job.summary().succeeded() == 1_600);
   }
@@ -102,7 +99,7 @@ class OutagesIT extends ClientFixture {
   @Test
   void anOutageBringsNoRetryForward() {
     Job job = submitLargeItems(800);
-    var _ = failing(index -> index >= 100).start();
+    failing(index -> index >= 100).start();
 
     await(() -> job.standstill().orElseThrow().cause().equals("RetriesWaiting"));
 
@@ -140,12 +137,11 @@ class OutagesIT extends ClientFixture {
 
   @Test
   void aHugeMessageIsCut() throws Exception {
-    var _ =
-        worker(client)
-            .handler((context, item) -> {
-              throw new IOException("x".repeat(2 << 20));
-            })
-            .start();
+    worker(client)
+        .handler((context, item) -> {
+          throw new IOException("x".repeat(2 << 20));
+        })
+        .start();
 
     Job job = client.job(name).items(ids(1)).maxAttempts(2).retryDelay(Duration.ZERO).submit();
 

@@ -54,13 +54,12 @@ class RedisConnectionsIT {
   private static void runJobs(URI redis) throws InterruptedException {
     CountDownLatch ended = new CountDownLatch(JOBS);
     try (GleanerClient client = Gleaner.connect(redis, redis)) {
-      var _ =
-          client
-              .worker("job-*")
-              .concurrency(4)
-              .handler((context, item) -> Bytes.EMPTY)
-              .onEnd(end -> ended.countDown())
-              .start();
+      client
+          .worker("job-*")
+          .concurrency(4)
+          .handler((context, item) -> Bytes.EMPTY)
+          .onEnd(end -> ended.countDown())
+          .start();
       for (int i = 0; i < JOBS; i++) {
         client.job("job-" + i).items(ClientFixture.ids(i % 6 == 0 ? 1_001 : 3)).submit();
       }

@@ -47,17 +47,16 @@ class ReplicaTroublesFaultIT extends ClientFixture {
   void aLongItemOutlastsAnOutageOfRedisThatIsLongerThanItsFirstLease() throws Exception {
     Semaphore mayEnd = new Semaphore(0);
     CountDownLatch stopped = new CountDownLatch(1);
-    var _ =
-        worker(client)
-            .handler((context, item) -> {
-              try {
-                mayEnd.acquire();
-              } finally {
-                stopped.countDown();
-              }
-              return recording.handle(context, item);
-            })
-            .start();
+    worker(client)
+        .handler((context, item) -> {
+          try {
+            mayEnd.acquire();
+          } finally {
+            stopped.countDown();
+          }
+          return recording.handle(context, item);
+        })
+        .start();
     Job job = client.job(name).items(ids(1)).submit();
     await(mayEnd::hasQueuedThreads);
     assertThat(stopped.await(32, TimeUnit.SECONDS)).isFalse();
@@ -179,21 +178,20 @@ class ReplicaTroublesFaultIT extends ClientFixture {
 
     public static void main(String[] args) throws InterruptedException {
       try (GleanerClient gleaner = connect()) {
-        var _ =
-            gleaner
-                .worker(args[0] + "*")
-                .concurrency(4)
-                .handler((context, item) -> {
-                  Thread.sleep(Duration.ofSeconds(2));
-                  if (item.text().equals("poison")) {
-                    Runtime.getRuntime().halt(KILLED);
-                  }
-                  Thread.sleep(Duration.ofSeconds(2));
-                  return Bytes.EMPTY;
-                })
-                .start();
+        gleaner
+            .worker(args[0] + "*")
+            .concurrency(4)
+            .handler((context, item) -> {
+              Thread.sleep(Duration.ofSeconds(2));
+              if (item.text().equals("poison")) {
+                Runtime.getRuntime().halt(KILLED);
+              }
+              Thread.sleep(Duration.ofSeconds(2));
+              return Bytes.EMPTY;
+            })
+            .start();
         for (String job : List.of("bad", "good")) {
-          var _ = gleaner.find(args[0] + job).orElseThrow().await();
+          gleaner.find(args[0] + job).orElseThrow().await();
         }
       }
     }

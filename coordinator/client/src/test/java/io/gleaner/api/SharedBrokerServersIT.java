@@ -49,17 +49,16 @@ class SharedBrokerServersIT extends ClientFixture {
   void manyJobsShareAFewConnectionsAndLeaveNoErrorInTheLog() throws Exception {
     int linesBefore = rabbit.log().size();
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
-    var _ =
-        worker(client)
-            .concurrency(8)
-            .handler((context, item) -> {
-              if (context.index() == 0) {
-                context.more(Bytes.utf8("found"));
-              }
-              return Bytes.EMPTY;
-            })
-            .onEnd(ends::add)
-            .start();
+    worker(client)
+        .concurrency(8)
+        .handler((context, item) -> {
+          if (context.index() == 0) {
+            context.more(Bytes.utf8("found"));
+          }
+          return Bytes.EMPTY;
+        })
+        .onEnd(ends::add)
+        .start();
 
     try (ExecutorService callers = Executors.newFixedThreadPool(2)) {
       for (Future<?> each :
@@ -103,7 +102,7 @@ class SharedBrokerServersIT extends ClientFixture {
     }
     await(() -> client.servers().queueState(stored(name)).returned() > 0);
 
-    var _ = worker(client).start();
+    worker(client).start();
 
     assertThat(job.await().succeeded()).isEqualTo(ITEMS);
     assertThat(ran).containsExactlyInAnyOrderElementsOf(ids(ITEMS));

@@ -38,7 +38,7 @@ class SmallListIT extends ClientFixture {
 
     assertThat(jobs).allMatch(job -> stored(job.name()).hasList() == isSmall);
     assertThat(jobs).allMatch(job -> stored(job.name()).queueSuffix().isEmpty() == isSmall);
-    var _ = worker(client).concurrency(8).start();
+    worker(client).concurrency(8).start();
     for (Job job : jobs) {
       assertThat(job.await().succeeded()).isEqualTo(count);
     }
@@ -51,7 +51,7 @@ class SmallListIT extends ClientFixture {
     GleanerClient cutOff =
         replica(Gleaner.connect(URI.create("amqp://127.0.0.1:" + Ports.reserve()), redis.uri()));
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
-    var _ = worker(cutOff).concurrency(1).onEnd(ends::add).start();
+    worker(cutOff).concurrency(1).onEnd(ends::add).start();
     CompletableFuture<Job> unsealed =
         CompletableFuture.supplyAsync(
             () -> cutOff.job(prefix + "unsealed").items(ids(LARGE)).submit(),

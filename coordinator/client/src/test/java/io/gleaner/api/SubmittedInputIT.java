@@ -36,14 +36,13 @@ class SubmittedInputIT extends ClientFixture {
     Set<Order> seen = ConcurrentHashMap.newKeySet();
     CompletableFuture<Order> atEnd = new CompletableFuture<>();
     Job job = client.job(name).parameters(ORDER).items(ids(size)).submit();
-    var _ =
-        worker(replica())
-            .handler((context, item) -> {
-              seen.add(context.parameters(Order.class));
-              return null;
-            })
-            .onEnd(end -> atEnd.complete(end.parameters(Order.class)))
-            .start();
+    worker(replica())
+        .handler((context, item) -> {
+          seen.add(context.parameters(Order.class));
+          return null;
+        })
+        .onEnd(end -> atEnd.complete(end.parameters(Order.class)))
+        .start();
 
     assertThat(job.await().succeeded()).isEqualTo(size);
     assertThat(seen).containsExactly(ORDER);
@@ -114,7 +113,7 @@ class SubmittedInputIT extends ClientFixture {
 
   @Test
   void aResultThatNobodyKeepsIsNotConverted() throws InterruptedException {
-    var _ = worker(client).jsonHandler(Integer.class, (context, id) -> Optional.of(id)).start();
+    worker(client).jsonHandler(Integer.class, (context, id) -> Optional.of(id)).start();
 
     Job job = client.job(name).jsonItems(List.of(1, 2)).maxAttempts(1).submit();
 
@@ -124,7 +123,7 @@ class SubmittedInputIT extends ClientFixture {
   @Test
   void aClientRefusesAWorkerWhosePatternOverlapsThatOfARunningOne() {
     RunningWorker first = client.worker("export-*").handler(recording).start();
-    var _ = client.worker("exports").handler(recording).start();
+    client.worker("exports").handler(recording).start();
 
     for (String pattern : List.of("export-pdf-*", "export-*", "export-1", "e*", "*", "exports")) {
       assertThatThrownBy(() -> client.worker(pattern).handler(recording).start())

@@ -83,19 +83,18 @@ class SubmittedLedgersServersIT extends ClientFixture {
     AtomicBoolean broken = new AtomicBoolean(true);
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
     try (GleanerClient replica = Gleaner.connect(broker(), ledger)) {
-      var _ =
-          replica
-              .worker(jobName)
-              .handler((context, item) -> {
-                if (context.index() == 0) {
-                  context.more(Bytes.utf8("1"));
-                } else if (item.text().equals("1") && broken.get()) {
-                  throw new IllegalStateException("broken");
-                }
-                return Bytes.EMPTY;
-              })
-              .onEnd(ends::add)
-              .start();
+      replica
+          .worker(jobName)
+          .handler((context, item) -> {
+            if (context.index() == 0) {
+              context.more(Bytes.utf8("1"));
+            } else if (item.text().equals("1") && broken.get()) {
+              throw new IllegalStateException("broken");
+            }
+            return Bytes.EMPTY;
+          })
+          .onEnd(ends::add)
+          .start();
       // After a restart of Redis, no item starts for one lease.
       Job job =
           replica

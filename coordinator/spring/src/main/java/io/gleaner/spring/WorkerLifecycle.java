@@ -85,7 +85,7 @@ final class WorkerLifecycle implements SmartLifecycle, SmartInitializingSingleto
   @Override
   public void afterSingletonsInstantiated() {
     if (!clients.anyIsReplaced(context)) {
-      var _ = context.getBeansOfType(WorkerBuilder.class);
+      context.getBeansOfType(WorkerBuilder.class);
     }
   }
 

@@ -27,14 +27,13 @@ class ServiceConversionIT extends ServiceFixture {
 
   private String itemOf(ConfigurableApplicationContext service, Object value) {
     List<String> items = new CopyOnWriteArrayList<>();
-    var _ =
-        outside
-            .worker(JOB)
-            .handler((work, item) -> {
-              items.add(item.text());
-              return null;
-            })
-            .start();
+    outside
+        .worker(JOB)
+        .handler((work, item) -> {
+          items.add(item.text());
+          return null;
+        })
+        .start();
     service.getBean(GleanerClient.class).job(JOB).jsonItems(List.of(value)).submit();
     await(() -> !items.isEmpty());
     return items.getFirst();

@@ -66,7 +66,7 @@ class WorkerLifecycleIT extends ServiceFixture {
         start(context ->
             addWorker(
                 context, "exports", it -> it.worker("export-*").handler(NOTHING).onEnd(_ -> {})));
-    var _ = outside.worker("export-*").handler(NOTHING).start();
+    outside.worker("export-*").handler(NOTHING).start();
 
     Job marked = service.getBean(GleanerClient.class).job(JOB).items(List.of(1)).submit();
     marked.await();

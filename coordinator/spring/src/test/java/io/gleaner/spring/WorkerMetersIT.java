@@ -88,7 +88,7 @@ class WorkerMetersIT extends ServiceFixture {
     MeterRegistry registry = startWithUnmatchedJob().getBean(MeterRegistry.class);
     await(() -> standstills(registry, NO_WORKER) == 1);
 
-    var _ = outside.worker(JOB).handler(REFUSES_BAD).start();
+    outside.worker(JOB).handler(REFUSES_BAD).start();
 
     await(() -> standstills(registry, NO_WORKER) == 0);
   }

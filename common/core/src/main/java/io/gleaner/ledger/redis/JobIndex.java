@@ -63,12 +63,12 @@ public final class JobIndex {
 
   /** Adds the entry of a Job that is about to be created, without waking the workers. */
   public void reserve(Entry entry) {
-    var _ = run("reserve", text(entry));
+    run("reserve", text(entry));
   }
 
   /** Adds an entry, or makes it due again with a new stamp, and wakes the workers. */
   public void add(Entry entry) {
-    var _ = run("add", text(entry));
+    run("add", text(entry));
   }
 
   /** Works like {@link #add}, and returns only when the entry would survive a crash of Redis. */
@@ -99,22 +99,22 @@ public final class JobIndex {
   }
 
   private void postpone(Stamped seen, long micros) {
-    var _ = run("postpone", text(seen.entry()), Long.toString(seen.stamp()), Long.toString(micros));
+    run("postpone", text(seen.entry()), Long.toString(seen.stamp()), Long.toString(micros));
   }
 
   /** Works like {@link #add} for a Job that is to be deleted, even if Redis is out of memory. */
   public void addForDeletion(Entry entry) {
-    var _ = run("addForDeletion", text(entry));
+    run("addForDeletion", text(entry));
   }
 
   /** Removes the entry of a Job that has been deleted. */
   public void remove(Entry entry) {
-    var _ = run("remove", text(entry));
+    run("remove", text(entry));
   }
 
   /** Removes a due entry for which there is no Job, unless it has changed since it was read. */
   public void removeUnchanged(Stamped seen) {
-    var _ = run("remove", text(seen.entry()), Long.toString(seen.stamp()));
+    run("remove", text(seen.entry()), Long.toString(seen.stamp()));
   }
 
   /** Calls {@link Ledger.Hints#changed} after additions, until the returned action is run. */

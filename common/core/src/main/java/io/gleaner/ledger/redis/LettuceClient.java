@@ -35,13 +35,12 @@ final class LettuceClient implements AutoCloseable {
   @Override
   public void close() {
     // The blocking shutdown method would throw on an interrupted thread.
-    var _ =
-        nodes
-            .client()
-            .shutdownAsync(0, 0, TimeUnit.SECONDS)
-            .handle((done, error) -> true)
-            .completeOnTimeout(false, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
-            .join();
+    nodes
+        .client()
+        .shutdownAsync(0, 0, TimeUnit.SECONDS)
+        .handle((done, error) -> true)
+        .completeOnTimeout(false, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+        .join();
     var _ = resources.shutdown(0, 0, TimeUnit.SECONDS);
     var _ = events.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }

@@ -85,11 +85,10 @@ final class PubSubClient extends RedisClient {
 
   /** Waits for the connections that are being opened, for which a shutdown would log errors. */
   void awaitConnecting(Duration limit) {
-    var _ =
-        CompletableFuture.allOf(connecting.values().toArray(CompletableFuture[]::new))
-            .handle((all, error) -> true)
-            .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
-            .join();
+    CompletableFuture.allOf(connecting.values().toArray(CompletableFuture[]::new))
+        .handle((all, error) -> true)
+        .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   private static ClientOptions clientOptions(RedisOptions options) {
@@ -97,7 +96,7 @@ final class PubSubClient extends RedisClient {
     ClientOptions.Builder builder = ClientOptions.builder();
     if (!files.isEmpty()) {
       // Loading the TLS files here reports an unusable file at once, instead of when connecting.
-      var _ = files.context("The ledger");
+      files.context("The ledger");
       builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
     }
     try {

@@ -211,7 +211,7 @@ public final class RedisLedgers implements AutoCloseable {
   @Override
   public synchronized void close() {
     open.forEach(SessionPool::close);
-    var _ = timers.shutdownNow();
+    timers.shutdownNow();
     client.close();
   }
 }

@@ -113,7 +113,7 @@ final class SentinelPoll {
     if (2 * countAnswers() >= views.size() && votes.stream().anyMatch(SentinelPoll::succeeded)) {
       views.forEach((sentinel, view) -> {
         if (!disputing.contains(sentinel)) {
-          var _ = view.orTimeout(GRACE_MILLIS, TimeUnit.MILLISECONDS);
+          view.orTimeout(GRACE_MILLIS, TimeUnit.MILLISECONDS);
         }
       });
     }

@@ -67,7 +67,7 @@ public final class SharedLedgers implements AutoCloseable {
   public RedisLedger ledgerWithHints(String job, String uid) {
     Link link = link(job);
     // A worker that began before the subscription would have to read its Job again after it.
-    var _ = link.receiveHints().handle((done, error) -> true).join();
+    link.receiveHints().handle((done, error) -> true).join();
     return new RedisLedger(job, uid, link, link::close);
   }
 
@@ -109,14 +109,14 @@ public final class SharedLedgers implements AutoCloseable {
    * Returns whether a barrier of any ledger also covers the index. Throws as {@link #index} does.
    */
   public boolean haveOneServer() {
-    var _ = connected();
+    connected();
     return !pool.isCluster();
   }
 
   /** Throws unless Redis answers. */
   public void check() {
     Link link = connected().link;
-    var _ = link.await(link.call(it -> it.info("server")));
+    link.await(link.call(it -> it.info("server")));
   }
 
   /** Finds all Jobs, and needs the same permissions as {@link RedisLedgers#list}. */
@@ -126,7 +126,7 @@ public final class SharedLedgers implements AutoCloseable {
 
   private Link link(String name) {
     JobKeys keys = new JobKeys(name);
-    var _ = connected();
+    connected();
     return pool.link(keys);
   }
 

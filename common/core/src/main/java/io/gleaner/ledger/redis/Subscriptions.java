@@ -68,9 +68,9 @@ final class Subscriptions {
       return;
     }
     if (mayUnsubscribe) {
-      var _ = connection.unsubscribe(listener.channel).exceptionally(refused -> leftSubscribed());
+      connection.unsubscribe(listener.channel).exceptionally(refused -> leftSubscribed());
     } else {
-      var _ = leftSubscribed();
+      leftSubscribed();
     }
   }
 

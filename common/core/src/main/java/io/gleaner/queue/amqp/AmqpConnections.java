@@ -189,7 +189,7 @@ public record AmqpConnections(
    */
   public AmqpConnections check() {
     try (ConnectionLease lease = lease(ConnectionUse.ADMIN)) {
-      var _ = lease.openChannel();
+      lease.openChannel();
       return this;
     } catch (IOException | ShutdownSignalException e) {
       throw AmqpErrors.requestFailed(address, "Opening a channel", e);

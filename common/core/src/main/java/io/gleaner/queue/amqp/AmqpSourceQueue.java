@@ -40,7 +40,7 @@ public final class AmqpSourceQueue implements SourceQueue {
     if (checked) {
       return;
     }
-    var _ = depth();
+    depth();
     try {
       Connection connection = channel().getConnection();
       new SourceDeclaration(connection, name).requireSuitable();
@@ -60,9 +60,8 @@ public final class AmqpSourceQueue implements SourceQueue {
     Channel trial = AmqpConnections.channel(connection);
     try {
       trial.basicQos(1);
-      var _ =
-          trial.basicConsume(
-              name, false, Map.of("x-priority", "permission check"), new DefaultConsumer(trial));
+      trial.basicConsume(
+          name, false, Map.of("x-priority", "permission check"), new DefaultConsumer(trial));
     } catch (IOException e) {
       if (AmqpErrors.code(e) != AMQP.PRECONDITION_FAILED) {
         throw e;

@@ -85,7 +85,7 @@ final class ConnectionPool {
           connecting++;
           return null;
         }
-        var _ = changed.awaitNanos(left);
+        changed.awaitNanos(left);
       }
       throw closedError();
     } catch (InterruptedException e) {

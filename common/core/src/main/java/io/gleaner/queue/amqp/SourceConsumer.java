@@ -93,7 +93,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     noteResuming(true);
     try {
       channel.basicQos(window);
-      var _ = channel.basicConsume(queue, false, TAG + consumers, receiver);
+      channel.basicConsume(queue, false, TAG + consumers, receiver);
     } catch (IOException | ShutdownSignalException e) {
       throw translate(e);
     } finally {

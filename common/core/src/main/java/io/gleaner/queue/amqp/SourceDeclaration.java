@@ -56,7 +56,7 @@ record SourceDeclaration(Connection connection, String name) {
     arguments.putIfAbsent("x-queue-leader-locator", 0);
     Channel channel = AmqpConnections.channel(connection);
     try {
-      var _ = channel.queueDeclare(name, durable, false, false, arguments);
+      channel.queueDeclare(name, durable, false, false, arguments);
       return "";
     } catch (IOException e) {
       if (!connection.isOpen()) {

@@ -109,18 +109,17 @@ public final class ListConsumer implements ItemConsumer {
   private void exchange() {
     LedgerRequest.TakeListed request = nextRequest();
     if (request != null) {
-      var _ =
-          ledger
-              .send(request)
-              .thenCompose(this::confirmed)
-              .whenComplete((reply, error) -> {
-                if (error != null) {
-                  // The worker reports the problems of this connection itself.
-                  LOG.debug("no items can be taken from the list", error);
-                }
-                answered(request, reply);
-                exchange();
-              });
+      ledger
+          .send(request)
+          .thenCompose(this::confirmed)
+          .whenComplete((reply, error) -> {
+            if (error != null) {
+              // The worker reports the problems of this connection itself.
+              LOG.debug("no items can be taken from the list", error);
+            }
+            answered(request, reply);
+            exchange();
+          });
     }
   }
 
@@ -229,7 +228,7 @@ public final class ListConsumer implements ItemConsumer {
 
     @Override
     public void acknowledge(DeliveryId delivery) {
-      var _ = settle(delivery);
+      settle(delivery);
     }
 
     @Override

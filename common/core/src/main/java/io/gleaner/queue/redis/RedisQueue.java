@@ -61,7 +61,7 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
 
   @Override
   public void delete() {
-    var _ = ask("delete");
+    ask("delete");
   }
 
   @Override

@@ -179,12 +179,11 @@ final class StreamSession implements Lanes {
   void end() {
     sendAcknowledged();
     giveBack(held);
-    var _ =
-        queue
-            .send("depth", List.of())
-            .completeOnTimeout(List.of(), END_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .exceptionally(lost -> List.of())
-            .join();
+    queue
+        .send("depth", List.of())
+        .completeOnTimeout(List.of(), END_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(lost -> List.of())
+        .join();
   }
 
   /**

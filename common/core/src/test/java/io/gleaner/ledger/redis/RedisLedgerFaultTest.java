@@ -111,7 +111,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     while (!socket.isClosed()) {
       try (Socket client = socket.accept()) {
         greetings.incrementAndGet();
-        var _ = client.getInputStream().read();
+        client.getInputStream().read();
       } catch (IOException e) {
         // The test has ended, or the driver was faster.
       }

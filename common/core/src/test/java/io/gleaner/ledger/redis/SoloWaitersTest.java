@@ -20,7 +20,7 @@ class SoloWaitersTest {
   void theSummaryListsTheLowestThousandWithoutThoseThatAnEarlierReleaseHasEnded() {
     try (InstalledRedis server = InstalledRedis.start();
         RedisLedger ledger = RedisLedgers.connect(server.uri(), "job", "test")) {
-      var _ = ledger.ask(new LedgerRequest.Open("uid", Specs.of("{}"))).join();
+      ledger.ask(new LedgerRequest.Open("uid", Specs.of("{}"))).join();
       RedisClient client = RedisClient.create(server.uri().toString());
       try {
         RedisCommands<String, String> redis = client.connect().sync();

@@ -115,7 +115,7 @@ class ConnectionPoolsServersIT extends PooledJobs {
     ItemPublisher doomed = deleted.publisher();
     FutureTask<Boolean> publishing = new FutureTask<>(() -> publishUntilItFails(doomed), true);
     try (ItemPublisher bystander = other.publisher()) {
-      var _ = DaemonThreads.start("publishing", publishing);
+      DaemonThreads.start("publishing", publishing);
       soon().until(() -> doomed.confirmedBelow() > 0);
 
       deleted.admin.delete();

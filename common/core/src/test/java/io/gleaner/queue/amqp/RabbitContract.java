@@ -84,7 +84,7 @@ abstract class RabbitContract extends AmqpContract {
     admin.create();
     ItemPublisher publisher = backend.publisher(UID, 4_000);
     FutureTask<Boolean> publishing = new FutureTask<>(() -> publishUntilItFails(publisher), true);
-    var _ = DaemonThreads.start("publishing", publishing);
+    DaemonThreads.start("publishing", publishing);
     soon().until(() -> publisher.confirmedBelow() > 0);
 
     admin.delete();

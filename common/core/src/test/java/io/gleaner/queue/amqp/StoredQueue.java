@@ -66,7 +66,7 @@ public final class StoredQueue {
   /** Returns true if the Job's queue of items exists. */
   public static boolean exists(URI broker, String job) {
     try (AmqpQueueAdmin admin = admin(broker, job)) {
-      var _ = admin.depth();
+      admin.depth();
       return true;
     } catch (GleanerException e) {
       return false;

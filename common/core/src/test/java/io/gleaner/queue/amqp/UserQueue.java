@@ -23,7 +23,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   public static UserQueue declare(
       String broker, boolean autoDelete, Map<String, Object> arguments) {
     UserQueue queue = new UserQueue(broker, "orders-" + UUID.randomUUID());
-    var _ = queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
+    queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
     return queue;
   }
 
@@ -56,21 +56,20 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   }
 
   private void send(List<String> bodies, boolean withIds, @Nullable Map<String, Object> headers) {
-    var _ =
-        ask(channel -> {
-          channel.confirmSelect();
-          for (String body : bodies) {
-            AMQP.BasicProperties properties =
-                new AMQP.BasicProperties.Builder()
-                    .deliveryMode(2)
-                    .messageId(withIds ? body : null)
-                    .headers(headers)
-                    .build();
-            channel.basicPublish("", name, properties, body.getBytes(StandardCharsets.UTF_8));
-          }
-          channel.waitForConfirmsOrDie();
-          return true;
-        });
+    ask(channel -> {
+      channel.confirmSelect();
+      for (String body : bodies) {
+        AMQP.BasicProperties properties =
+            new AMQP.BasicProperties.Builder()
+                .deliveryMode(2)
+                .messageId(withIds ? body : null)
+                .headers(headers)
+                .build();
+        channel.basicPublish("", name, properties, body.getBytes(StandardCharsets.UTF_8));
+      }
+      channel.waitForConfirmsOrDie();
+      return true;
+    });
   }
 
   public long waiting() {
@@ -82,7 +81,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   }
 
   public void purge() {
-    var _ = ask(channel -> channel.queuePurge(name));
+    ask(channel -> channel.queuePurge(name));
   }
 
   /** Takes the first message, and returns whether it had been delivered before. */
@@ -93,7 +92,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   /** Does something while another program consumes the queue without acknowledging. */
   public <T> T whileConsumed(Supplier<T> action) {
     return ask(channel -> {
-      var _ = channel.basicConsume(name, new DefaultConsumer(channel));
+      channel.basicConsume(name, new DefaultConsumer(channel));
       return action.get();
     });
   }
@@ -113,6 +112,6 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = ask(channel -> channel.queueDelete(name));
+    ask(channel -> channel.queueDelete(name));
   }
 }

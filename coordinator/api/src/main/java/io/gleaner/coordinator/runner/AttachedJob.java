@@ -235,7 +235,7 @@ final class AttachedJob implements JobHandle {
   @Override
   public void cancelItems(List<Long> indexes) {
 
-    var _ = ask(locator, job -> ItemCancellation.of(job.session(), indexes));
+    ask(locator, job -> ItemCancellation.of(job.session(), indexes));
   }
 
   @Override
@@ -245,7 +245,7 @@ final class AttachedJob implements JobHandle {
 
   @Override
   public void scale(int parallelism) {
-    var _ = ask(locator, job -> job.scale(parallelism));
+    ask(locator, job -> job.scale(parallelism));
   }
 
   @Override

@@ -56,7 +56,7 @@ final class JobFill implements RunOwner {
   /** Creates, resumes or redoes the Job, and returns its uid when it is sealed. */
   String run(JobName name, boolean newCommand, boolean redoAll, boolean update) {
     // A file that cannot be read must not leave an empty Job behind.
-    var _ = items.first();
+    items.first();
     Map<Flag, Boolean> given =
         Map.of(Flag.REDO_ALL, redoAll, Flag.NEW_COMMAND, newCommand, Flag.UPDATE, update);
     Set<Flag> flags = given.keySet().stream().filter(given::get).collect(Collectors.toSet());

@@ -54,10 +54,10 @@ final class LoggedResults implements ResultBatches {
         return withErrorOutput(results);
       }
       if (finished) {
-        var _ = writer.await(Duration.ZERO);
+        writer.await(Duration.ZERO);
         return List.of();
       }
-      var _ = writer.join(POLL_INTERVAL);
+      writer.join(POLL_INTERVAL);
     }
   }
 

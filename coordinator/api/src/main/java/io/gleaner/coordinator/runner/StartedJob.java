@@ -201,7 +201,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
       Owner owner =
           new Owner(caller, items, messages, run.session(), rerun, options.mode(), progress);
       run.adopt(owner, description, caller.env(), options.sources(), options.newCommand());
-      var _ = run.start(owner);
+      run.start(owner);
       run.discardOnClose(given == null);
 
       StartedJob job = new StartedJob(run, owner, stop, resources, death::complete);
@@ -370,7 +370,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
 
   @Override
   public void cancelItems(List<Long> indexes) {
-    var _ = ItemCancellation.of(session(), indexes);
+    ItemCancellation.of(session(), indexes);
   }
 
   @Override
@@ -386,7 +386,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
   @Override
   public void scale(int parallelism) {
     requireOpen();
-    var _ = scaler.scale(parallelism);
+    scaler.scale(parallelism);
   }
 
   @Override
@@ -398,7 +398,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
         return;
       }
     }
-    var _ = writer().join(FOREVER);
+    writer().join(FOREVER);
     var end = session().summary();
     if (end.failed() > 0 || end.view().phase() != Phase.COMPLETE) {
       run.reopen();
@@ -437,7 +437,7 @@ final class StartedJob implements JobHandle, LoggedResults.Source {
     if (!writer().join(timeout)) {
       run.killWorkers();
       writer().interrupt();
-      var _ = writer().join(INTERRUPT_TIMEOUT);
+      writer().join(INTERRUPT_TIMEOUT);
     }
     run.endFiller(Duration.ofSeconds(1));
   }

@@ -42,7 +42,7 @@ public final class GatewayNote {
 
   /** Copies the key, because the workers' folder is removed before the run ends. */
   static void write(StateFolder state, URI gateway, StateFolder secrets) {
-    var _ = state.createFolder(FOLDER);
+    state.createFolder(FOLDER);
     for (String name : List.of(TlsGateway.KEY_FILE, TlsGateway.CERTIFICATE_FILE)) {
       secrets.note(name).ifPresent(text -> state.write(FOLDER + "/" + name, text + "\n"));
     }

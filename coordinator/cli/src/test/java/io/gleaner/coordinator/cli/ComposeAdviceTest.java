@@ -22,7 +22,7 @@ class ComposeAdviceTest {
 
   @Test
   void anotherListIsAnsweredWithVariables() {
-    var _ = context.tell(new OtherInputException("it is longer."), /* verbose= */ false);
+    context.tell(new OtherInputException("it is longer."), /* verbose= */ false);
 
     assertThat(said())
         .contains("add --update to FILL_OPTIONS", "another JOB")
@@ -58,13 +58,12 @@ class ComposeAdviceTest {
 
   @Test
   void aNightlyJobIsAdvisedInTermsOfItsValues() {
-    var _ =
-        new CliContext(
-                Map.of("GLEANER_OVERLAY", "nightly"),
-                InputStream.nullInputStream(),
-                new ByteArrayOutputStream(),
-                new PrintStream(err, true, StandardCharsets.UTF_8))
-            .tell(new OtherInputException("it is longer."), /* verbose= */ false);
+    new CliContext(
+            Map.of("GLEANER_OVERLAY", "nightly"),
+            InputStream.nullInputStream(),
+            new ByteArrayOutputStream(),
+            new PrintStream(err, true, StandardCharsets.UTF_8))
+        .tell(new OtherInputException("it is longer."), /* verbose= */ false);
 
     assertThat(said()).contains("add --refresh to FILL_OPTIONS", "another JOB");
   }

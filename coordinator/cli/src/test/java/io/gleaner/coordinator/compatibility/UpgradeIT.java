@@ -55,7 +55,7 @@ class UpgradeIT extends UpgradeContract {
     StateFolder folder = StateFolder.of(new JobName(job), stored.env);
     try (EmbeddedServers servers = EmbeddedServers.start(folder, stored.env);
         RedisKeyspace keys = RedisKeyspace.connect(servers.endpoints().ledgerUri(), job, "test")) {
-      var _ = keys.run("return {redis.call('HSET', KEYS[1], 'layout', 999)}", List.of("job"));
+      keys.run("return {redis.call('HSET', KEYS[1], 'layout', 999)}", List.of("job"));
       assertThat(stored.gleaner(0, "status").out()).containsPattern(job + " +NewerVersion");
     }
 

@@ -192,7 +192,7 @@ class UpgradeServersIT extends UpgradeContract {
       }
       assertThat(renewals.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
 
-      var _ = older.run("return {redis.call('HDEL', KEYS[1], 'holder')}", List.of("meta"));
+      older.run("return {redis.call('HDEL', KEYS[1], 'holder')}", List.of("meta"));
       stored.gleaner(0, "resume cronjob/nightly");
       assertThat(older.run("return redis.call('HVALS', KEYS[1])", List.of("objects")))
           .hasSize(4)

@@ -150,7 +150,7 @@ public final class PatternWorker implements ServingWorker {
   @Override
   public void close() {
     beginClosing();
-    var _ = ended.join();
+    ended.join();
     hosting.handler().requireStopped();
   }
 

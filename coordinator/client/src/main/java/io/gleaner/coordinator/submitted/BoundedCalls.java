@@ -158,7 +158,7 @@ public final class BoundedCalls implements AutoCloseable {
   private GleanerException unavailable(Call call, Future<?> outcome) throws InterruptedException {
     StopSignal timeout = new StopSignal(STOP_TIMEOUT);
     while (!outcome.isDone() && !timeout.requested()) {
-      var _ = call.forCaller.poll(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      call.forCaller.poll(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
     Throwable cause = outcome.isDone() ? lastError(outcome) : null;
     String why =
@@ -171,7 +171,7 @@ public final class BoundedCalls implements AutoCloseable {
 
   private static @Nullable Throwable lastError(Future<?> outcome) {
     try {
-      var _ = Background.result(outcome);
+      Background.result(outcome);
       return null;
     } catch (StoppedException e) {
       return Stream.of(e.getSuppressed()).findFirst().orElse(null);
@@ -184,6 +184,6 @@ public final class BoundedCalls implements AutoCloseable {
   @Override
   public void close() {
     calls.forEach(call -> call.stop.request());
-    var _ = threads.shutdownNow();
+    threads.shutdownNow();
   }
 }

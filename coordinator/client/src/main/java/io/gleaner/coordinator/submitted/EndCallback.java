@@ -71,7 +71,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
 
   private void renew(LedgerRequest claim) {
     try {
-      var _ = ledger.send(claim);
+      ledger.send(claim);
     } catch (GleanerException e) {
       LOG.debug("the claim of a Job's end cannot be renewed", e);
     }
@@ -102,7 +102,7 @@ record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
           end.generation(), holder, delay.toMillis(), OneLine.of(e.toString(), MAX_ERROR_LENGTH));
     } finally {
       // The outcome must be recorded even if the callback was interrupted.
-      var _ = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 

@@ -67,7 +67,7 @@ final class JobAudit {
           "Job {} has {} unfinished items that are neither in its queue nor with a worker, so it fails. To run its list again, delete the Job and submit it anew.",
           job.job(),
           job.unfinished());
-      var _ = ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
+      ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
     } else if (observation.hasLasted(job.now())) {
       diagnose(job, ledger, listener);
     }

@@ -32,7 +32,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSnapshot 
    * @param waiting is run each time that the Job is found to be still stopping
    */
   public void delete(boolean waits, Runnable waiting) {
-    var _ = ledger.durably(this::beginInSightOfWorkers);
+    ledger.durably(this::beginInSightOfWorkers);
     finish(waits, waiting);
   }
 
@@ -127,7 +127,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSnapshot 
   void deleteRetiredQueues() {
     for (long queues : retiredQueues(ledger.durably(this::current))) {
       deleteQueues(queues);
-      var _ = ledger.send(new LedgerRequest.QueuesDeleted(queues));
+      ledger.send(new LedgerRequest.QueuesDeleted(queues));
     }
   }
 

@@ -203,7 +203,7 @@ public final class JobWatcher {
   private void watchBroker() {
     while (!stopped.requested()) {
       checkBroker();
-      var _ = stopped.pause(BROKER_CHECK_INTERVAL);
+      stopped.pause(BROKER_CHECK_INTERVAL);
     }
   }
 
@@ -230,7 +230,7 @@ public final class JobWatcher {
             ledger.fails(e);
           }
         }
-        var _ = wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS);
+        wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS);
         wakeUps.drainPermits();
       }
     } catch (InterruptedException e) {
@@ -369,7 +369,7 @@ public final class JobWatcher {
     }
     long lasts = waits ? 2 * TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks) : 0;
     try (LedgerCalls calls = servers.ledger(job.job(), job.uid(), RetryLoop.NEVER)) {
-      var _ = calls.send(new LedgerRequest.OfferCallback(lasts));
+      calls.send(new LedgerRequest.OfferCallback(lasts));
     } catch (GleanerException e) {
       LOG.debug("The callback for Job {} is offered later", job.job(), e);
     }
@@ -386,9 +386,8 @@ public final class JobWatcher {
         3 * Math.max(NOTE_INTERVAL_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks));
     RedisLedger ofJob = servers.ledgers().ledger(job.job(), job.uid());
     // A Redis that refuses writes is reported as the Job's standstill.
-    var _ =
-        PlaceInLine.keep(ofJob.streams(), job.now() + lasts)
-            .whenComplete((state, error) -> ofJob.close());
+    PlaceInLine.keep(ofJob.streams(), job.now() + lasts)
+        .whenComplete((state, error) -> ofJob.close());
   }
 
   private void forget(String uid) {

@@ -48,10 +48,7 @@ final class QueueFill {
     JobSnapshot job = openQueues(session);
     withQueues = Optional.of(job);
     long breaks = session.calls().breaks();
-    Runnable record =
-        () -> {
-          var _ = session.calls().send(new LedgerRequest.Fingerprint(list.fingerprint()));
-        };
+    Runnable record = () -> session.calls().send(new LedgerRequest.Fingerprint(list.fingerprint()));
     // The barrier after the seal covers the fingerprint too, unless Redis has restarted in between.
     list.whenEnded(record);
     publish(session, job, list);
@@ -64,7 +61,7 @@ final class QueueFill {
   private static JobSnapshot openQueues(JobSession session) {
     JobSnapshot job =
         session.durably(() -> {
-          var _ = session.asLeader(LedgerRequest.OpenQueues::new);
+          session.asLeader(LedgerRequest.OpenQueues::new);
           return session.summary();
         });
     if (job.queueSuffix().isEmpty()) {

@@ -85,7 +85,7 @@ public final class SharedServers implements AutoCloseable {
 
   /** Throws unless Redis answers a read of the index. */
   public void checkLedger() {
-    var _ = index().newestBefore(1);
+    index().newestBefore(1);
   }
 
   /** Reads the Job of a name, without retrying. */

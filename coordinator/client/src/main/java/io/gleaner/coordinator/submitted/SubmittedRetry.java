@@ -92,7 +92,7 @@ public final class SubmittedRetry {
 
   private LedgerRequest prepare(long token, List<Long> indexes) {
     retry.insistOn(() -> servers.index().addDurably(entry()));
-    var _ = session.durably(() -> session.calls().send(new LedgerRequest.OpenQueues(token)));
+    session.durably(() -> session.calls().send(new LedgerRequest.OpenQueues(token)));
     withQueues(queue -> {});
     return new LedgerRequest.Retry(token, indexes);
   }
@@ -108,7 +108,7 @@ public final class SubmittedRetry {
       session.lead();
     }
     while (submission().toRepublish() > 0 && !submission().deleting()) {
-      var _ = session.asLeader(this::publishSome);
+      session.asLeader(this::publishSome);
       progressed.run();
     }
     // The earlier addition has woken the workers before there was anything to do.
@@ -154,7 +154,7 @@ public final class SubmittedRetry {
       declared.put(submission.queues(), job);
       retry.insistOn(() -> {
         try (QueueAccess queue = servers.queue(job, submission.queues(), retry.notices())) {
-          var _ = queue.admin().create();
+          queue.admin().create();
           use.accept(queue);
         }
       });

@@ -113,7 +113,7 @@ public final class Submitter {
       }
       order.requireSameAs(job, input.get());
       if (order.needsCallback() && !job.told()) {
-        var _ = ledger.send(new LedgerRequest.OfferCallback(0));
+        ledger.send(new LedgerRequest.OfferCallback(0));
       }
       return Optional.of(new KnownJob(job, input.get().parameters()));
     }
@@ -257,7 +257,7 @@ public final class Submitter {
       }
       if (withQueues.isEmpty() && job.total() < 0) {
         // The session has not learned the token of the lead that came with the Job.
-        var _ = ledger.send(new LedgerRequest.StepDown(0));
+        ledger.send(new LedgerRequest.StepDown(0));
       }
       JobRemoval removal = new JobRemoval(servers, ledger, job);
       if (removal.begin(BeginDeletion.Cause.ABANDONED)) {

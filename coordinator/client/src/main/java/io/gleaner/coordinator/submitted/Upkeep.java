@@ -183,7 +183,7 @@ public final class Upkeep {
       }
       Optional<JobSnapshot> after =
           ledger.durably(() -> {
-            var _ = ledger.send(outcome);
+            ledger.send(outcome);
             return current(entry, ledger);
           });
       if (isDue(Chore.EXPIRE, after)) {
@@ -247,12 +247,8 @@ public final class Upkeep {
       switch (chore) {
         case REMOVE_ABANDONED -> removeAbandoned(removal);
         case FINISH_DELETION -> removal.finish(/* waits= */ false, () -> {});
-        case FINISH_RETRY -> {
-          var _ = new SubmittedRetry(servers, session, () -> {}).resume();
-        }
-        case CHECK_DEADLINE -> {
-          var _ = ledger.send(new LedgerRequest.CheckDeadline(0));
-        }
+        case FINISH_RETRY -> new SubmittedRetry(servers, session, () -> {}).resume();
+        case CHECK_DEADLINE -> ledger.send(new LedgerRequest.CheckDeadline(0));
         case AUDIT ->
             Optional.ofNullable(progress.audit).ifPresent(it -> it.check(job, ledger, listener));
         case RELEASE_QUEUES -> removal.releaseQueues();
@@ -314,14 +310,14 @@ public final class Upkeep {
     try {
       if (!ends.pool.awaitTermination(drain.toNanos(), TimeUnit.NANOSECONDS)) {
         stopped.request();
-        var _ = ends.pool.shutdownNow();
-        var _ = ends.pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
+        ends.pool.shutdownNow();
+        ends.pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
       }
-      var _ = brokerChores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      brokerChores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } finally {
       stopped.request();
-      var _ = chores.shutdownNow();
-      var _ = brokerChores.shutdownNow();
+      chores.shutdownNow();
+      brokerChores.shutdownNow();
     }
   }
 }

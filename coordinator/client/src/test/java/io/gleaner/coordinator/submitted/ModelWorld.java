@@ -160,7 +160,7 @@ final class ModelWorld {
     ledger = afterCrash();
     durable = null;
     redis = new RedisInstance("second", redis.nowMicros() + 1_000);
-    var _ = send("", new LedgerRequest.Recover(false));
+    send("", new LedgerRequest.Recover(false));
     processes.forEach(ModelProcess::onCrash);
   }
 

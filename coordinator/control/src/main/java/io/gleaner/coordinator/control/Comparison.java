@@ -231,9 +231,8 @@ record Comparison(
     }
     Iterator<WorkItem> items = list.items();
     try {
-      var _ =
-          new HighWaterMark(job.opened().mark(), job.opened().digest())
-              .check(() -> items.hasNext() ? items.next() : null);
+      new HighWaterMark(job.opened().mark(), job.opened().digest())
+          .check(() -> items.hasNext() ? items.next() : null);
     } catch (GleanerException e) {
       throw new GleanerException(
           ErrorKind.CONFIGURATION,

@@ -164,7 +164,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
         || job.submission().isPresent()
         || !session.isLedByAnother(job)
         || servers.haveApplied()) {
-      var _ = new JobRetry(servers, QueueType.QUORUM).retry(List.of());
+      new JobRetry(servers, QueueType.QUORUM).retry(List.of());
     } else {
       session.retry();
     }
@@ -221,7 +221,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param cause a clause that says why, such as "the Job was cancelled"
    */
   public void stopLeftovers(String cause) {
-    var _ = leftovers().stop(session, cause);
+    leftovers().stop(session, cause);
   }
 
   /** A client's worker is registered only during its turns, so it cannot be stopped first. */

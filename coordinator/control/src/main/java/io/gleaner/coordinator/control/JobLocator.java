@@ -310,8 +310,7 @@ public record JobLocator(
     if (!awaitServers.isZero()) {
       ServerWait wait = new ServerWait(awaitServers, caller);
       AmqpConnections.await(endpoints, wait);
-      var _ =
-          wait.connect(() -> RedisLedgers.peek(endpoints.ledger(), job.value(), "gleaner-wait"));
+      wait.connect(() -> RedisLedgers.peek(endpoints.ledger(), job.value(), "gleaner-wait"));
     }
     return new JobServers(job, endpoints, null, () -> {}, caller);
   }

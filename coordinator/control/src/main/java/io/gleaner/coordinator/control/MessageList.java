@@ -166,7 +166,7 @@ public final class MessageList implements ListInput, AutoCloseable {
 
   /** Prepares the log for a Job that is kept, whatever the options ask for. */
   void resume(JobSnapshot job) {
-    var _ = locked().decide(job, /* update= */ false, /* redo= */ false);
+    locked().decide(job, /* update= */ false, /* redo= */ false);
   }
 
   /** Returns the mark of a Job that is made from the whole log. */

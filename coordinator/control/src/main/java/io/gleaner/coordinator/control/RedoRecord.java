@@ -37,9 +37,7 @@ public record RedoRecord(JobSession session) {
 
   private void write(String note) {
     if (isRedo(session.spec())) {
-      var _ =
-          session.durably(
-              () -> session.calls().streams(streams -> streams.writeNote(STREAM, note)));
+      session.durably(() -> session.calls().streams(streams -> streams.writeNote(STREAM, note)));
     }
   }
 

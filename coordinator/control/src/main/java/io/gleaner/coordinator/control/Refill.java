@@ -182,7 +182,7 @@ final class Refill implements AutoCloseable {
     }
     InputRule readBy = inquiry.hasReadList() ? inquiry.rule() : input.wantedRule();
     if (!inquiry.hasReadList()) {
-      var _ = inquiry.read(readBy);
+      inquiry.read(readBy);
     }
     WholeList given = inquiry.takeList();
     list = given;

@@ -171,9 +171,8 @@ final class ReplacedJob implements AutoCloseable {
     }
     Comparison.requireResults(options, session, results(), resultFile);
     Collector.showNow(session, results());
-    var _ =
-        new FalseSuccesses(session, files, options.frontEnd())
-            .retract(results().log(), () -> Collector.showNow(session, results()));
+    new FalseSuccesses(session, files, options.frontEnd())
+        .retract(results().log(), () -> Collector.showNow(session, results()));
     if (!servers.own() && PrintedRecord.coversAllResults(session)) {
       files.noteShown(results().bytes());
     }
@@ -191,7 +190,7 @@ final class ReplacedJob implements AutoCloseable {
 
   private boolean end(@Nullable EndListener listener, boolean foreignWorkers, String reason) {
     if (listener != null && session.summary().ended()) {
-      var _ = new EndNotice(listener, stop, servers.caller()).tell(session);
+      new EndNotice(listener, stop, servers.caller()).tell(session);
     }
     stopItems(foreignWorkers, reason);
     long before = results().next();
@@ -206,7 +205,7 @@ final class ReplacedJob implements AutoCloseable {
    * @param hasItems whether the next Job has anything to run
    */
   void replaceWithRedo(@Nullable EndListener listener, QueueAccess queue, boolean hasItems) {
-    var _ = end(listener, /* foreignWorkers= */ true, REDONE);
+    end(listener, /* foreignWorkers= */ true, REDONE);
     // A log that is hidden beside a table belongs to this Job alone, and would stay for ever.
     List<ResultPlace> hidden =
         ResultPlace.of(session).stream()
@@ -257,7 +256,7 @@ final class ReplacedJob implements AutoCloseable {
   /** Ends the Job and waits until no item runs. */
   private void stopItems(boolean foreignWorkers, String reason) {
     Leftovers left = new Leftovers(RemoteLeftovers.in(files.folder(), servers.caller().env()));
-    var _ = left.stop(session, "the list was updated");
+    left.stop(session, "the list was updated");
     if (servers.own()) {
       // The embedded servers were just started, so no earlier worker can get another item.
       while (left.anyLive(session.summary())) {

@@ -277,7 +277,7 @@ public final class Rerun {
     JobSnapshot job = session.summary();
     if (foreignWorkers && (job.failed() > 0 || job.view().phase() == Phase.FAILED)) {
       // A fill may exit without ever looking for items to put back.
-      var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+      new Republisher(session, queue, session.calls().retry()).retry(List.of());
     } else if (!job.ended()) {
       session.retry();
     } else {
@@ -287,7 +287,7 @@ public final class Rerun {
 
   /** Makes a run that has found nothing new count as an end, so that it does not look overdue. */
   private static void renewEnd(JobSession session) {
-    var _ = session.asLeader(LedgerRequest.RenewEnd::new);
+    session.asLeader(LedgerRequest.RenewEnd::new);
   }
 
   /**

@@ -154,7 +154,7 @@ final class RerunInquiry implements AutoCloseable {
     JobSession led = Objects.requireNonNull(session);
     options = optionsFor.apply(Optional.of(led.spec()));
     if (isRun) {
-      var _ = existing();
+      existing();
     }
     boolean replacesJob = facts.contains(RerunFact.ROUND_REPLACES_JOB);
     boolean isSuccessor = !led.uid().equals(job().uid());

@@ -108,7 +108,7 @@ public final class ResultAccess implements AutoCloseable {
             : run.isCollecting();
     if (!inUse || !Files.exists(file)) {
       others.close();
-      var _ = results.log().claim();
+      results.log().claim();
     }
   }
 
@@ -203,7 +203,7 @@ public final class ResultAccess implements AutoCloseable {
   private void previewOrCollect(JobSnapshot job) {
     if (!preview.addWaiting()) {
       metFiles = true;
-      var _ = tryToCollect(job);
+      tryToCollect(job);
     }
   }
 

@@ -253,7 +253,7 @@ public final class ResultReader implements AutoCloseable {
     boolean waits = wish.follow() && !servers.own();
     if (waits) {
       // A round that is cancelled instead is read again below.
-      var _ = new LaterRounds(servers).await(stop);
+      new LaterRounds(servers).await(stop);
     }
     try (JobAttachment attached = servers.attach("results", stop)) {
       JobSession session = attached.session();

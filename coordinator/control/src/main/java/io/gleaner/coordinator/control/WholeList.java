@@ -67,7 +67,7 @@ record WholeList(NewList list) implements AutoCloseable {
 
   private boolean beginsWith(HighWaterMark published) {
     try {
-      var _ = published.check(items());
+      published.check(items());
       return true;
     } catch (OtherInputException e) {
       return false;

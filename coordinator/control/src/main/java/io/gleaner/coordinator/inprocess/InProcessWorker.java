@@ -121,14 +121,14 @@ public final class InProcessWorker implements StartedWorker {
 
   @Override
   public void stop() {
-    var _ = worker.stop(handling.drain().toMillis());
+    worker.stop(handling.drain().toMillis());
   }
 
   /** Kills the running commands and returns their items, but waits only briefly for that. */
   @Override
   public void kill() {
     // A negative drain time makes both the drain period and the grace period count as over.
-    var _ = worker.stop(-handling.grace().toMillis());
+    worker.stop(-handling.grace().toMillis());
     try {
       ended.get(KILL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {

@@ -76,11 +76,10 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
    * is stopped.
    */
   public void insistOn(Runnable call) {
-    var _ =
-        insist(() -> {
-          call.run();
-          return true;
-        });
+    insist(() -> {
+      call.run();
+      return true;
+    });
   }
 
   /** Returns the error that made a stopped loop give up. Any other error is returned as it is. */

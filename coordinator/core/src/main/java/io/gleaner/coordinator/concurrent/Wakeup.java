@@ -14,7 +14,7 @@ public final class Wakeup {
 
   /** Ends the current wait, or else the next one. */
   public void signal() {
-    var _ = pending.offer(true);
+    pending.offer(true);
   }
 
   /**
@@ -23,7 +23,7 @@ public final class Wakeup {
    */
   public void await(Duration timeout) {
     try {
-      var _ = pending.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      pending.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StoppedException();

@@ -39,7 +39,7 @@ final class BlockItems implements ItemCursor {
   public @Nullable WorkItem next() {
     if (!started) {
       started = true;
-      var _ = readLines(cut.cleaning().skipRows());
+      readLines(cut.cleaning().skipRows());
       header = readLines(rule.headerLines());
     }
     ByteArrayOutputStream block = new ByteArrayOutputStream();

@@ -58,7 +58,7 @@ final class CsvPreamble {
   /** Positions the stream at the header and returns the table's dialect. */
   Dialect skip() throws IOException {
     refuseOtherFormats();
-    var _ = in.skipPrefix(0xEF, 0xBB, 0xBF);
+    in.skipPrefix(0xEF, 0xBB, 0xBF);
     while (skippedLines < cleaning.skipRows()) {
       String line = readRow(false);
       if (line.isEmpty()) {

@@ -51,8 +51,7 @@ public final class StandstillWatch implements AutoCloseable {
   /** Starts watching, unless this watch has already started. */
   public StandstillWatch start() {
     if (started.compareAndSet(false, true)) {
-      var _ =
-          Background.run("standstill", this::watch, e -> LOG.warn("The diagnosis has failed.", e));
+      Background.run("standstill", this::watch, e -> LOG.warn("The diagnosis has failed.", e));
     }
     return this;
   }

@@ -56,14 +56,13 @@ public final class FalseSuccesses {
   /** Returns whether an item has succeeded and printed something. */
   static boolean hasPrintedResults(ResultLog log) {
     AtomicBoolean found = new AtomicBoolean();
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              if (entry.outcome().done() && entry.outcome().outputSize() > 0) {
-                found.set(true);
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          if (entry.outcome().done() && entry.outcome().outputSize() > 0) {
+            found.set(true);
+          }
+        });
     return found.get();
   }
 
@@ -82,21 +81,19 @@ public final class FalseSuccesses {
     }
     List<LedgerRequest.Retract> requests = new ArrayList<>();
     outsideLedger = 0;
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              ItemResult result = entry.outcome();
-              Optional<String> error =
-                  result.done() && log.isNewest(entry) ? errorOf(result) : Optional.empty();
-              if (error.isPresent() && log.numbering().isInLedger(result.index())) {
-                WorkItem item =
-                    new WorkItem(log.numbering().toLedger(result.index()), result.item());
-                requests.add(new LedgerRequest.Retract(0, item, result.startedAt(), error.get()));
-              } else if (error.isPresent()) {
-                outsideLedger++;
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          ItemResult result = entry.outcome();
+          Optional<String> error =
+              result.done() && log.isNewest(entry) ? errorOf(result) : Optional.empty();
+          if (error.isPresent() && log.numbering().isInLedger(result.index())) {
+            WorkItem item = new WorkItem(log.numbering().toLedger(result.index()), result.item());
+            requests.add(new LedgerRequest.Retract(0, item, result.startedAt(), error.get()));
+          } else if (error.isPresent()) {
+            outsideLedger++;
+          }
+        });
     if (requests.isEmpty()) {
       return false;
     }

@@ -306,7 +306,7 @@ public final class JobRun implements AutoCloseable {
       return end;
     }
     FalseSuccesses wrong = falseSuccesses(owner);
-    var _ = wrong.retract(results().log(), () -> Collector.collectNow(session(), results()));
+    wrong.retract(results().log(), () -> Collector.collectNow(session(), results()));
     // The collector retracts too, if outputs clash.
     RunEnd checked = new RunEnd(session().afterRetractions(end.job()), end.shown());
     if (!home.isApplied()) {
@@ -633,9 +633,8 @@ public final class JobRun implements AutoCloseable {
     StopSignal closed = new StopSignal();
     resources.add(closed::request);
     // The run's main loop reports a failure of the ledger.
-    var _ =
-        Background.run(
-            "leftovers", () -> unreached.keepStopping(session(), cause, closed), error -> {});
+    Background.run(
+        "leftovers", () -> unreached.keepStopping(session(), cause, closed), error -> {});
   }
 
   /**
@@ -658,7 +657,7 @@ public final class JobRun implements AutoCloseable {
               .without(left -> pipeline.cannotReach(left) && Leftovers.areOverdue(left, last));
     }
     try {
-      var _ = remaining.stop(session(), "the run has ended");
+      remaining.stop(session(), "the run has ended");
     } catch (GleanerException e) {
       // The ledger is gone or does not answer, so the leases of the stopped workers must expire.
     }

@@ -48,7 +48,7 @@ final class LiveScaling implements Ledger.Hints {
   /** Gives a new pool of the same run, as after a retry, the parallelism of the previous one. */
   void restore(WorkerPool pool) {
     if (parallelism != null) {
-      var _ = pool.scale(parallelism);
+      pool.scale(parallelism);
     }
   }
 

@@ -174,7 +174,7 @@ public final class PollingLoop implements BackendEvents.LoopState {
       if (status.atWork() == 0 && (stopping || status.finished())) {
         if (stopping) {
           // The end of the last worker may have been reported just now, and frees its items.
-          var _ = events.await(Duration.ZERO);
+          events.await(Duration.ZERO);
         }
         if (failure != null) {
           throw failure;

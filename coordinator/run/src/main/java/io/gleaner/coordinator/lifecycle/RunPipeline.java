@@ -242,7 +242,7 @@ final class RunPipeline {
           () -> FalseSuccesses.hasPrintedResults(results.log()),
           (running, workers) -> {
             if (sender != null) {
-              var _ = Background.run("file-sender", sender::serve, running::failed);
+              Background.run("file-sender", sender::serve, running::failed);
             }
             ItemFlow moving = new ItemFlow(session, running, stop);
             flow = moving;
@@ -393,7 +393,7 @@ final class RunPipeline {
 
   /** Puts all failed items back into the queue. */
   void putBackFailed() {
-    var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+    new Republisher(session, queue, session.calls().retry()).retry(List.of());
   }
 
   List<JobSnapshot> seen() {

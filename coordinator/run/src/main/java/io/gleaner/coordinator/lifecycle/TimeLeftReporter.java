@@ -59,7 +59,7 @@ final class TimeLeftReporter implements AutoCloseable {
 
   private void sample(ItemResult result) {
     if (result.done()) {
-      var _ = samples.offer(new Sample(result.index(), result.durationMillis()));
+      samples.offer(new Sample(result.index(), result.durationMillis()));
     }
   }
 

@@ -36,7 +36,7 @@ public final class WorkWatch {
   /** Records the work of a run, with which any separate workers are compared. */
   void beginRun(WorkFingerprint work, boolean newCommand) {
     if (newCommand) {
-      var _ = session.calls().streams(Provenance::forgetWorkers);
+      session.calls().streams(Provenance::forgetWorkers);
     }
     ownWork = Optional.of(new Provenance.Work(work.compute(), ThisHost.name(), "run"));
     recordRun();
@@ -77,7 +77,7 @@ public final class WorkWatch {
         && !heardFromWorker
         && System.nanoTime() - deadline < 0
         && stop.pause(WAIT_INTERVAL)) {
-      var _ = read(List.of());
+      read(List.of());
     }
     finish(owner);
     return told || acceptsFirstWorker || (knowsResults && heardFromWorker);

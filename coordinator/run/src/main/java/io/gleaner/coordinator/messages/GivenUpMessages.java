@@ -217,11 +217,10 @@ public record GivenUpMessages(JobSession session) {
   }
 
   private void durably(Runnable writes) {
-    var _ =
-        session.durably(() -> {
-          writes.run();
-          return true;
-        });
+    session.durably(() -> {
+      writes.run();
+      return true;
+    });
   }
 
   private NumberedNotes itemNotes() {

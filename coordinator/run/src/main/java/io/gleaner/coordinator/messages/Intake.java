@@ -96,7 +96,7 @@ record Intake(
         }
         reason = reasonToEnd(log.state, earlyEnd, end);
       }
-      var _ = drain(messages, log, nextBatch);
+      drain(messages, log, nextBatch);
       messages.finish();
     }
     log.write(LogLine.Consumer.STOPPED);

@@ -133,7 +133,7 @@ public final class JobMessages implements AutoCloseable {
   }
 
   private void requireNoConsumer() {
-    var _ = intake().awaitNoConsumer(log == null ? new LogState() : log.state);
+    intake().awaitNoConsumer(log == null ? new LogState() : log.state);
   }
 
   private GleanerException missingLog() {
@@ -370,7 +370,7 @@ public final class JobMessages implements AutoCloseable {
     next().notePositions(session, files);
     next().showGivenUp(session);
     if (report != null) {
-      var _ = session.calls().streams(LaterRound::remove);
+      session.calls().streams(LaterRound::remove);
       if (report.isCancelled()) {
         session.cancel();
       }

@@ -22,7 +22,7 @@ final class LaterRoundReport {
     this.session = session;
     this.number = number;
     this.taken = taken;
-    var _ = session.calls().streams(LaterRound::remove);
+    session.calls().streams(LaterRound::remove);
     store();
   }
 

@@ -98,7 +98,7 @@ final class MessageItems implements ItemSource {
         closed.goOnOrThrow(Duration.ZERO);
         if (taking == null) {
           taking = Background.run("intake", this::take, this::fail);
-          var _ = Background.run("intake-watch", this::watchJob, this::fail);
+          Background.run("intake-watch", this::watchJob, this::fail);
         }
         wait();
       }

@@ -43,14 +43,13 @@ final class MessageLog implements AutoCloseable {
   /** Creates an empty file that only its owner can read, unless the file exists. */
   static void createPrivate(Path path) {
     try {
-      var _ =
-          DiskSpace.insist(
-              path,
-              () ->
-                  Files.createFile(
-                      path,
-                      PosixFilePermissions.asFileAttribute(
-                          PosixFilePermissions.fromString("rw-------"))));
+      DiskSpace.insist(
+          path,
+          () ->
+              Files.createFile(
+                  path,
+                  PosixFilePermissions.asFileAttribute(
+                      PosixFilePermissions.fromString("rw-------"))));
     } catch (FileAlreadyExistsException e) {
       // The caller finds out what it holds.
     } catch (IOException e) {
@@ -128,13 +127,12 @@ final class MessageLog implements AutoCloseable {
   void awaitRoom() {
     Path folder = Objects.requireNonNull(path().toAbsolutePath().getParent());
     try {
-      var _ =
-          DiskSpace.insist(
-              path(),
-              () -> {
-                DiskSpace.require(folder);
-                return true;
-              });
+      DiskSpace.insist(
+          path(),
+          () -> {
+            DiskSpace.require(folder);
+            return true;
+          });
     } catch (IOException e) {
       // The folder takes no new files, which says nothing about the log.
     }

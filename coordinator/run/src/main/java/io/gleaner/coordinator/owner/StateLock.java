@@ -99,7 +99,7 @@ public final class StateLock implements AutoCloseable {
   static StateLock claim(Node node, StateFolder folder, @Nullable Owner silent) {
     try {
       // Even a brief lock would make a silent owner look alive, so the folder is checked first.
-      var _ = predecessor(node, folder, silent);
+      predecessor(node, folder, silent);
       LockFile lockFile = lock(node, folder);
       Generation own;
       try {
@@ -184,7 +184,7 @@ public final class StateLock implements AutoCloseable {
       generation.beat(++beats);
     } catch (IOException e) {
       try {
-        var _ = isReplaced();
+        isReplaced();
       } catch (GleanerException unreadable) {
         // The file system may have recovered by the next beat.
       }

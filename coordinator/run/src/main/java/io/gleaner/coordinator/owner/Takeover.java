@@ -22,7 +22,7 @@ record Takeover(Generation successor) {
   void run() {
     StateFolder folder = successor.folder();
     try {
-      var _ = DiskSpace.insist(folder.path(), this::replaceFiles);
+      DiskSpace.insist(folder.path(), this::replaceFiles);
       // The locks of another node's workers prove nothing here, so their leases must expire.
       for (String name : folder.names(it -> it.is(StateEntry.Fate.REMOVED_ON_TAKEOVER))) {
         successor.fenced(name).delete();

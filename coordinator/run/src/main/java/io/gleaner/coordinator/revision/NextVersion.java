@@ -76,7 +76,7 @@ public final class NextVersion {
       } finally {
         // Reading may rewrite that record, which must not go on after this run has given up the
         // Job.
-        var _ = Background.result(placed);
+        Background.result(placed);
       }
       next.recordEarlierOutputs(Background.result(placed));
       FingerprintIndex ownFiles = revision.stamps.ownFiles();

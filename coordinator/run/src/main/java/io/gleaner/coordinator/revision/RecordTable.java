@@ -65,18 +65,17 @@ final class RecordTable extends AbstractList<ItemRecord> {
   static RecordTable read(
       ResultLog log, Stamps stamps, Work work, List<ItemResult> further, StopToken stop) {
     RecordTable table = new RecordTable(log, stamps, work);
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              stop.goOnOrThrow(Duration.ZERO);
-              ItemResult result = entry.outcome();
-              if (result.done() || log.isNewest(entry)) {
-                table.offsets.set(table.size(), entry.offset());
-                table.lost.set(table.size(), ResultOutput.isLost(result));
-                table.append(result);
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          stop.goOnOrThrow(Duration.ZERO);
+          ItemResult result = entry.outcome();
+          if (result.done() || log.isNewest(entry)) {
+            table.offsets.set(table.size(), entry.offset());
+            table.lost.set(table.size(), ResultOutput.isLost(result));
+            table.append(result);
+          }
+        });
     for (ItemResult result : further) {
       if (!table.doneIndexes.get(Math.toIntExact(result.index()))) {
         table.unlogged.put(table.size(), result);

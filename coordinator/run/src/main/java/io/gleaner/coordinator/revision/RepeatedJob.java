@@ -180,14 +180,13 @@ public final class RepeatedJob {
   /** Returns the items of the current list that have ended, for a run that is given no input. */
   public static ItemCursor listIn(ResultLog log) {
     SortedMap<Long, Bytes> items = new TreeMap<>();
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              if (log.earlier().stands(entry.outcome().index())) {
-                items.put(entry.outcome().index(), entry.outcome().item());
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          if (log.earlier().stands(entry.outcome().index())) {
+            items.put(entry.outcome().index(), entry.outcome().item());
+          }
+        });
     Iterator<Bytes> bodies = items.values().iterator();
     AtomicLong index = new AtomicLong();
     return () -> bodies.hasNext() ? new WorkItem(index.getAndIncrement(), bodies.next()) : null;

@@ -28,7 +28,7 @@ public final class AbsentOutputFiles {
     // Skip the rest of the log if its first results all succeeded without an output file.
     long offset = log.readSome(0, FIRST_BYTES, files::check);
     if (files.namesFiles) {
-      var _ = log.read(offset, files::check);
+      log.read(offset, files::check);
     }
     return Optional.ofNullable(files.example)
         .map(path ->

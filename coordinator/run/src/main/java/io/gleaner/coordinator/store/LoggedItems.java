@@ -43,7 +43,7 @@ final class LoggedItems {
     if (line.status().equals("done")) {
       done.clear(Math.toIntExact(line.index()));
     } else if (failures.get(line.index()) == offset) {
-      var _ = failures.put(line.index(), ItemOffsets.NONE);
+      failures.put(line.index(), ItemOffsets.NONE);
     }
   }
 

@@ -62,7 +62,7 @@ public record OutputFolder(Path path, boolean own) {
     Path target = Path.of(kept.large().name());
     try {
       if (!Files.isDirectory(path)) {
-        var _ = DiskSpace.insist(path, () -> Files.createDirectories(path));
+        DiskSpace.insist(path, () -> Files.createDirectories(path));
         BulkFile.syncFolder(Objects.requireNonNull(path.getParent()));
       }
       if (!Files.exists(target) || Files.size(target) != result.large().size()) {
@@ -70,16 +70,15 @@ public record OutputFolder(Path path, boolean own) {
         if (own) {
           String checksum = ResultOutput.storedChecksum(source).orElse(null);
           String text = checksum == null ? ResultOutput.checksumOf(source) : checksum;
-          var _ =
-              DiskSpace.insist(
-                  path,
-                  () ->
-                      Files.writeString(
-                          ResultOutput.checksumFile(target),
-                          text,
-                          StandardOpenOption.CREATE,
-                          StandardOpenOption.TRUNCATE_EXISTING,
-                          StandardOpenOption.DSYNC));
+          DiskSpace.insist(
+              path,
+              () ->
+                  Files.writeString(
+                      ResultOutput.checksumFile(target),
+                      text,
+                      StandardOpenOption.CREATE,
+                      StandardOpenOption.TRUNCATE_EXISTING,
+                      StandardOpenOption.DSYNC));
         } else {
           ResultOutput.verify(result);
         }

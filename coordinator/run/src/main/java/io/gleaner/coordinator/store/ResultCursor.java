@@ -42,7 +42,7 @@ public final class ResultCursor {
       long held = waiting.put(nextIndex, ItemOffsets.NONE);
       if (held != ItemOffsets.NONE) {
         List<ResultLog.Entry> one = new ArrayList<>();
-        var _ = log.readSome(held, 1, one::add);
+        log.readSome(held, 1, one::add);
         batch.addFirst(one.get(0));
       } else if (batch.isEmpty()) {
         offset = log.readSome(offset, BATCH_BYTES, batch::add);
@@ -59,7 +59,7 @@ public final class ResultCursor {
           nextIndex = Math.max(nextIndex, index + 1);
           return entry.outcome();
         }
-        var _ = waiting.put(index, entry.offset());
+        waiting.put(index, entry.offset());
       }
     }
   }

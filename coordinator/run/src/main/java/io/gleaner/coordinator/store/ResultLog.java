@@ -246,7 +246,7 @@ public final class ResultLog implements ResultSink {
       opened.truncate(end + line.length);
       opened.append(new byte[] {'\n'});
       opened.flush();
-      var _ = noteNewLines();
+      noteNewLines();
     } else if (own || (rest.isTorn(ResultLine.BEGINNING) && !ResultLine.isWhole(line))) {
       opened.truncate(end);
     } else {
@@ -312,7 +312,7 @@ public final class ResultLog implements ResultSink {
   /** Reads the lines that another process has added since the last call. */
   public synchronized void refresh() {
     if (!files.isWritable() && files.follow()) {
-      var _ = noteNewLines();
+      noteNewLines();
       if (!own && items.highest() < 0) {
         requireNoForeignLine();
       }
@@ -368,7 +368,7 @@ public final class ResultLog implements ResultSink {
 
   private void note(long offset, String status, long index, long number) {
     if (successes != null && status.equals("done")) {
-      var _ = successes.put(index, offset);
+      successes.put(index, offset);
     }
     long superseded = items.add(offset, status, index);
     if (superseded != ItemOffsets.NONE && files.isWritable()) {
@@ -466,7 +466,7 @@ public final class ResultLog implements ResultSink {
           Line line = nextLine(some);
           ResultLine head = line.isDamaged() ? null : heads.apply(line.bytes().array());
           if (head != null && head.status().equals("done")) {
-            var _ = found.put(head.index(), line.offset());
+            found.put(head.index(), line.offset());
           }
         }
       }
@@ -552,7 +552,7 @@ public final class ResultLog implements ResultSink {
     long at = from;
     for (List<Entry> entries : known) {
       if (at <= entries.get(0).offset()) {
-        var _ = parse(at, entries.get(0).offset(), reader);
+        parse(at, entries.get(0).offset(), reader);
         entries.stream().filter(this::isNotRetracted).forEach(reader);
         at = entries.getLast().end();
       }

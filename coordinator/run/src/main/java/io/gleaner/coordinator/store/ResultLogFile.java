@@ -156,7 +156,7 @@ final class ResultLogFile implements AutoCloseable {
       opened.truncate(privateFrom);
       for (LineReader added = continuation.lines(privateFrom); added.next(); ) {
         if (ResultLine.mayNameFile(added.line())) {
-          var _ = outputs.keep(ResultLine.decode(added.line()));
+          outputs.keep(ResultLine.decode(added.line()));
         }
         opened.append(added.line(), new byte[] {'\n'});
       }

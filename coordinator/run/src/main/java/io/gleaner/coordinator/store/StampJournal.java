@@ -162,7 +162,7 @@ public record StampJournal(Path file) {
     /** Appends an entry. If the disk is full, this waits until there is space. */
     public synchronized void add(long index, long subject, long value) {
       try {
-        var _ = DiskSpace.insist(file, () -> write(entry(index, subject, value)));
+        DiskSpace.insist(file, () -> write(entry(index, subject, value)));
       } catch (IOException e) {
         throw FileErrors.writing(file, e);
       }

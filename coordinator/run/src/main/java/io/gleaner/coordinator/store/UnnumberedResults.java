@@ -46,7 +46,7 @@ final class UnnumberedResults {
 
   /** Reads a file's first line, and returns true if it is an old result of the Job. */
   static boolean begin(LineReader file, String uid) {
-    var _ = file.next();
+    file.next();
     return uidOf(file.line()).equals(Optional.of(uid));
   }
 

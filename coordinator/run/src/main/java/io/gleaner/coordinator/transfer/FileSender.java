@@ -73,7 +73,7 @@ public final class FileSender implements AutoCloseable {
     for (String file : settings.files()) {
       try {
         Path path = RawPath.of(Bytes.utf8(file));
-        var _ = new FileTree(path).next();
+        new FileTree(path).next();
         if (!Files.isReadable(path)) {
           throw new AccessDeniedException(file);
         }

@@ -72,7 +72,7 @@ class JobRunTest {
   @Test
   void closingGivesUpTheLeadAndGoesOnAfterAnError() {
     JobRun run = open(/* isNew= */ false);
-    var _ = run.start(new Owner());
+    run.start(new Owner());
     assertThat(run.session().summary().leader()).isEqualTo("run");
     failing = "close input";
 

@@ -100,7 +100,7 @@ class IntakeTest {
           }
         };
 
-    var _ = round(new Until.Silence(Duration.ofHours(1)));
+    round(new Until.Silence(Duration.ofHours(1)));
 
     assertThat(logged).containsExactly(List.of("a"));
   }
@@ -144,7 +144,7 @@ class IntakeTest {
     assertThat(round(DRAINED)).contains("took 1 message ", "Duplicates left out: 1.");
     queue.publish("in doubt", "2");
     queue.lookAt();
-    var _ = round(DRAINED);
+    round(DRAINED);
 
     assertThat(items()).containsExactly("confirmed", "in doubt", "confirmed", "in doubt");
   }
@@ -276,7 +276,7 @@ class IntakeTest {
     assertThat(said).anyMatch(it -> it.contains("still counts 1 consumer"));
 
     queue.otherConsumers = 0;
-    var _ = round(DRAINED);
+    round(DRAINED);
     queue.otherConsumers = 1;
 
     assertThatThrownBy(() -> round(DRAINED)).hasMessageContaining("has another consumer");
@@ -309,7 +309,7 @@ class IntakeTest {
   @Test
   void aRedeliveredEndMessageDoesNotEndTheNextRound() {
     queue.publishEnd();
-    var _ = round(END);
+    round(END);
     queue.publishEnd();
     queue.lookAt();
     long later = queue.nanos + Duration.ofSeconds(10).toNanos();
@@ -329,7 +329,7 @@ class IntakeTest {
   @Test
   void anEndMessageThatADeadFillerOfThisRoundHeldEndsIt() {
     queue.publishEnd();
-    var _ = round(END);
+    round(END);
     queue.publish("a", "");
     queue.publishEnd();
     failOnce("delivered", new Killed());
@@ -371,7 +371,7 @@ class IntakeTest {
           }
         };
 
-    var _ = round(DRAINED);
+    round(DRAINED);
 
     assertThat(items()).containsExactly("a", "held");
   }
@@ -403,7 +403,7 @@ class IntakeTest {
     queue.publish("a", "2");
     failOnce("acknowledge", new Killed());
     assertThatThrownBy(() -> round(DRAINED)).isInstanceOf(Killed.class);
-    var _ = round(DRAINED);
+    round(DRAINED);
 
     Path saved =
         folder.resolve(Files.readString(path).replaceAll("(?s).*\"file\":\"([^\"]*)\".*", "$1"));
@@ -432,7 +432,7 @@ class IntakeTest {
   void onlyOneLineOfTextLosesItsNewline() {
     List<String> bodies = List.of("a\n", "", "\n", "a\nb\n", "\0\n", "\377\n", "\"\\\t");
     bodies.forEach(it -> queue.publish(Bytes.latin1(it), "", MessageDetails.NONE));
-    var _ = round(DRAINED);
+    round(DRAINED);
 
     assertThat(items()).isEqualTo(bodies);
     assertThat(items(true)).containsExactly("a", "", "", "a\nb\n", "\0\n", "\377\n", "\"\\\t");
@@ -441,7 +441,7 @@ class IntakeTest {
   @Test
   void aLogThatIsCutAnywhereKeepsEveryWholeMessage() throws IOException {
     queue.publish("a", "");
-    var _ = round(DRAINED);
+    round(DRAINED);
     String whole = Files.readString(path);
     int endOfMessage = whole.indexOf("\"a\"}") + 4;
     for (int length = 0; length < whole.length(); length++) {
@@ -466,7 +466,7 @@ class IntakeTest {
   @Test
   void aDamagedLineIsRefusedAndKept() throws IOException {
     queue.publish("a", "");
-    var _ = round(DRAINED);
+    round(DRAINED);
     String damaged = Files.readString(path).replace("\"a\"", "\0\0\0");
     Files.writeString(path, damaged);
 

@@ -70,7 +70,7 @@ class DiagnosisTest {
     submit();
     assertThat(causeNow()).contains(Cause.NO_WORKER);
 
-    var _ = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + 100_000);
+    PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + 100_000);
     assertThat(watch(99)).isEmpty();
     assertThat(causeNow()).isEmpty();
 
@@ -80,7 +80,7 @@ class DiagnosisTest {
   @Test
   void aPlaceInALineHidesNoFaultOfTheQueue() {
     submit();
-    var _ = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + HOUR);
+    PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + HOUR);
     servers.server.advance(60_000);
 
     queue = new QueueState.Unreachable("The queue does not answer.");
@@ -92,28 +92,27 @@ class DiagnosisTest {
   @Test
   void anEndIsAStandstillIfItsCallbackHasNoWorkerOrDoesNotReturn() {
     submit();
-    var _ = ledger.send(new LedgerRequest.Fail(0, "Cancelled"));
+    ledger.send(new LedgerRequest.Fail(0, "Cancelled"));
     assertThat(watch(60)).isEmpty();
 
-    var _ = ledger.send(new LedgerRequest.OfferCallback(0));
+    ledger.send(new LedgerRequest.OfferCallback(0));
     assertThat(causeNow()).isEmpty();
     assertThat(watch(40)).singleElement().asString().contains("no running worker");
 
-    var _ = ledger.send(new LedgerRequest.ClaimEnd(1, "replica", HOUR, /* hasCallback= */ true));
+    ledger.send(new LedgerRequest.ClaimEnd(1, "replica", HOUR, /* hasCallback= */ true));
     assertThat(causeNow()).isEmpty();
     servers.server.advance(61_000);
     assertThat(causeNow()).contains(Cause.END_UNHANDLED);
 
-    var _ = ledger.send(new LedgerRequest.EndHandled(1));
+    ledger.send(new LedgerRequest.EndHandled(1));
     assertThat(causeNow()).isEmpty();
   }
 
   @Test
   void aWorkerThatCannotJoinIsQuoted() {
     fill(MemoryServers.SPEC);
-    var _ =
-        new WaitingWorker("box", "The broker refuses", servers.server.nowMillis())
-            .storeIn(servers.server.streams());
+    new WaitingWorker("box", "The broker refuses", servers.server.nowMillis())
+        .storeIn(servers.server.streams());
 
     assertThat(watch(25)).singleElement().asString().contains("box reports: The broker refuses.");
   }
@@ -167,7 +166,7 @@ class DiagnosisTest {
   @Test
   void aDeletedQueueGetsItsRemedyAlthoughTheWorkersReportAnError() {
     fill(MemoryServers.SPEC);
-    var _ = ledger.send(new LedgerRequest.Register(Samples.worker("w").withError("404")));
+    ledger.send(new LedgerRequest.Register(Samples.worker("w").withError("404")));
     queue = new QueueState.Deleted("The queue is not there.");
 
     assertThat(watch(14)).singleElement().asString().contains("has been deleted", "--missing");
@@ -213,7 +212,7 @@ class DiagnosisTest {
   void anItemThatHasStartedSinceTheLastHeartbeatCountsAsRunning() {
     fill(MemoryServers.SPEC);
     join(WorkerInfo.IDLE, 0);
-    var _ = claim(0);
+    claim(0);
     servers.server.advance(4_000);
     queue = new QueueState.Unreachable("The broker is away.");
 
@@ -224,9 +223,7 @@ class DiagnosisTest {
   void aRetryDelayIsNoStandstillEvenWithoutAccessToTheBroker() {
     fill(Specs.of("{}", 15_000, new RetryPolicy(3, HOUR, HOUR), -1, -1, -1, -1, false));
     join("working", 0);
-    var _ =
-        ledger.send(
-            new LedgerRequest.Exchange("w", List.of(Samples.failed(claim(0), 1)), List.of()));
+    ledger.send(new LedgerRequest.Exchange("w", List.of(Samples.failed(claim(0), 1)), List.of()));
     queue = new QueueState.Unreachable("The broker is away.");
 
     assertThat(watch(1_500)).isEmpty();
@@ -238,8 +235,7 @@ class DiagnosisTest {
   void aLowRateIsNoStandstill() {
     fill(MemoryServers.SPEC.withStepMicros(HOUR * 1_000));
     join("working", 0);
-    var _ =
-        ledger.send(new LedgerRequest.Exchange("w", List.of(Samples.commit(claim(0))), List.of()));
+    ledger.send(new LedgerRequest.Exchange("w", List.of(Samples.commit(claim(0))), List.of()));
 
     assertThat(watch(3_590)).isEmpty();
     assertThat(causeNow()).isEmpty();
@@ -354,7 +350,7 @@ class DiagnosisTest {
   }
 
   private void commit(Commit commit) {
-    var _ = ledger.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+    ledger.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
   }
 
   private void fill(LedgerSpec spec) {
@@ -369,14 +365,14 @@ class DiagnosisTest {
 
   private void submit() {
     LedgerSpec spec = SubmissionTraffic.specWithLease(15_000);
-    var unused = ledger.send(new LedgerRequest.Submit("uid", spec, "submitter", 1, -1));
-    unused = ledger.send(new LedgerRequest.Filled(0, 3, "digest"));
-    unused = ledger.send(new LedgerRequest.Seal(0, 3));
+    ledger.send(new LedgerRequest.Submit("uid", spec, "submitter", 1, -1));
+    ledger.send(new LedgerRequest.Filled(0, 3, "digest"));
+    ledger.send(new LedgerRequest.Seal(0, 3));
   }
 
   private void join(String state, int running) {
     worker = new WorkerInfo("w", "host", 1, state, 0, running, 1, Collections.emptySortedMap());
-    var _ = ledger.send(new LedgerRequest.Register(worker));
+    ledger.send(new LedgerRequest.Register(worker));
   }
 
   private void run(long index) {
@@ -392,7 +388,7 @@ class DiagnosisTest {
   }
 
   private void tell(WorkerReport report) {
-    var _ = report.sendTo(servers.server.streams());
+    report.sendTo(servers.server.streams());
   }
 
   private QueueState lookAtQueue() {
@@ -410,7 +406,7 @@ class DiagnosisTest {
     for (int i = 0; i < seconds; i++) {
       var job = ledger.reading().summary().orElseThrow();
       if (worker != null && watchedMillis % 5_000 == 0) {
-        var _ = ledger.send(new LedgerRequest.Renew(worker, held, true, job.view().epoch()));
+        ledger.send(new LedgerRequest.Renew(worker, held, true, job.view().epoch()));
       }
       Facts facts = observation.next(reader, job, watchedMillis);
       announcements

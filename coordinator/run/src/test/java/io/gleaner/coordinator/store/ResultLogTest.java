@@ -245,14 +245,13 @@ class ResultLogTest {
     try (ResultLog log = open()) {
       List<String> newest = new ArrayList<>();
       log.putBack(index -> index == 4);
-      var _ =
-          log.read(
-              0,
-              entry -> {
-                if (log.isNewest(entry)) {
-                  newest.add(entry.outcome().output().text());
-                }
-              });
+      log.read(
+          0,
+          entry -> {
+            if (log.isNewest(entry)) {
+              newest.add(entry.outcome().output().text());
+            }
+          });
       assertThat(newest).containsExactly("stays", "second");
     }
   }
@@ -439,7 +438,7 @@ class ResultLogTest {
 
   private static List<ItemResult> outcomes(ResultLog log) {
     List<ResultLog.Entry> entries = new ArrayList<>();
-    var _ = log.read(0, entries::add);
+    log.read(0, entries::add);
     // The newest ones have not come from the file.
     entries.forEach(entry -> assertThat(log.at(entry.offset())).isEqualTo(entry.outcome()));
     return entries.stream().map(ResultLog.Entry::outcome).toList();

@@ -67,7 +67,7 @@ final class SoftwareRuns {
     String before =
         (RUN + " -- true ::: 1 && ").repeat(installed.add(checkout) ? 2 : 0)
             + "ssh \"$2\" 'rm -rf %s/%s; sync'".formatted(FOLDER, copy);
-    var _ = new Script(before, Script.NO_INPUT, List.of()).time(site, checkout);
+    new Script(before, Script.NO_INPUT, List.of()).time(site, checkout);
     return checked(line).time(site, checkout);
   }
 

@@ -94,7 +94,7 @@ final class SshRuns {
     if (installed.add(checkout)) {
       // The first run on a host installs Gleaner, and the second archives its classes.
       String twice = "for host in \"$@\" \"$@\"; do %s --ssh \"$host\" -- true ::: 1 || exit; done";
-      var _ = silent(twice.formatted(GLEANER)).time(site, checkout);
+      silent(twice.formatted(GLEANER)).time(site, checkout);
     }
   }
 

@@ -86,7 +86,7 @@ public final class Crowd {
       for (int i = 0; i < count; i++) {
         String id = name + "-" + i;
         RedisLedgers ledgers = clients.get(i / WORKERS_PER_CLIENT);
-        var _ = ends.submit(() -> work(id, connect(ledgers), logs));
+        ends.submit(() -> work(id, connect(ledgers), logs));
       }
       for (int i = 0; i < count; i++) {
         if (ends.take().get() != ExitCode.COMPLETE) {

@@ -122,7 +122,7 @@ public final class Service {
 
   private long afterWarmUp(LongSupplier scenario) {
     try (RunningWorker worker = serve((context, item) -> Bytes.EMPTY)) {
-      var _ = together("warm-", WARM_UP_JOBS);
+      together("warm-", WARM_UP_JOBS);
       long nanos = scenario.getAsLong();
       submitter.jobs(PREFIX + "*").forEach(job -> requireComplete(job, SMALL_JOB));
       return nanos;

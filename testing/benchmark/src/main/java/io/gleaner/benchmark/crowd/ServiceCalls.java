@@ -47,7 +47,7 @@ public final class ServiceCalls {
   public static void main(String[] args) throws InterruptedException {
     int scale = Integer.parseInt(args[0]);
     try (GleanerClient client = Gleaner.connect()) {
-      var _ = new ServiceCalls(client, scale).measure(/* isWarmUp= */ true);
+      new ServiceCalls(client, scale).measure(/* isWarmUp= */ true);
       var ordinary = new ServiceCalls(client, scale).measure(/* isWarmUp= */ false);
       var larger =
           new ServiceCalls(client, ClientCall.GROWTH * scale).measure(/* isWarmUp= */ false);

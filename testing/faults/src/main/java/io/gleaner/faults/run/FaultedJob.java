@@ -100,7 +100,7 @@ public final class FaultedJob {
       }
       if (shape.workload().leasesGrow()) {
         // A long outage would be wasted on a run that is still starting.
-        var _ = stage.awaitWorking();
+        stage.awaitWorking();
       }
       injector.play(schedule);
       BooleanSupplier nothingToWaitFor = () -> stage.allEnded() || stopped.getAsBoolean();

@@ -173,7 +173,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
 
   @Override
   public List<Target> awaitWorking() {
-    var _ = Polling.until(WORKER_TIMEOUT, () -> jobEnded() || !working().isEmpty());
+    Polling.until(WORKER_TIMEOUT, () -> jobEnded() || !working().isEmpty());
     return working();
   }
 

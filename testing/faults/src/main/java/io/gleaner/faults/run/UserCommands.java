@@ -89,10 +89,8 @@ record UserCommands(
 
   /** Waits until an item has started, because the commands refuse a Job that does not exist yet. */
   private void awaitFirstItem() {
-    var _ =
-        Polling.until(
-            TIMEOUT,
-            () -> RunFiles.journal(journal.file()).stream().anyMatch(JournalEvent::byHandler));
+    Polling.until(
+        TIMEOUT, () -> RunFiles.journal(journal.file()).stream().anyMatch(JournalEvent::byHandler));
   }
 
   private static boolean succeeds(Process command) {

@@ -82,8 +82,7 @@ class SameValuesE2E {
                 RESULTS,
                 fillOptions,
                 pair.workerOptions());
-    var _ =
-        await(start(folder, Map.of(), List.of("sh", "-c", line, PROGRAM, pair.command(), list)));
+    await(start(folder, Map.of(), List.of("sh", "-c", line, PROGRAM, pair.command(), list)));
     return results(folder);
   }
 
@@ -109,7 +108,7 @@ class SameValuesE2E {
 
     Process worker = startService(folder, services.path("worker"), PROGRAM, "worker");
     String said = await(startService(folder, services.path("coordinator"), PROGRAM));
-    var _ = await(worker);
+    await(worker);
     assertNoticeOfBatches(pair, said);
     return results(folder);
   }
@@ -157,7 +156,7 @@ class SameValuesE2E {
                 volume,
                 env,
                 List.of("sh", values + "/gleaner-coordinator.sh", "--results=results.jsonl")));
-    var _ = await(worker);
+    await(worker);
     assertNoticeOfBatches(pair, said);
     return results(volume.resolve("overlay"));
   }

@@ -56,14 +56,13 @@ class ContainerContractE2E {
     program = newFolder();
     Path home =
         Path.of(System.getProperty("gleaner.program")).toRealPath().resolve("../..").normalize();
-    var _ =
-        Command.output(
-            List.of(
-                "sh",
-                "-ec",
-                "cp -RL \"$0/.\" \"$1\"; \"$1/bin/gleaner\" archive-classes || true; chmod -R a+rX \"$1\"",
-                home.toString(),
-                program));
+    Command.output(
+        List.of(
+            "sh",
+            "-ec",
+            "cp -RL \"$0/.\" \"$1\"; \"$1/bin/gleaner\" archive-classes || true; chmod -R a+rX \"$1\"",
+            home.toString(),
+            program));
   }
 
   @BeforeEach

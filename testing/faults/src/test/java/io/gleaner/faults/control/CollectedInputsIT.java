@@ -41,7 +41,7 @@ class CollectedInputsIT extends SeparateWorkers {
   void aFollowerProtectsTheInputsOfAnUpdatedList() {
     succeed("gleaner fill --job c --update ::: p p.bak");
     Process follower = start("gleaner results c --follow", "results");
-    var _ = exit(start(WORKER.formatted(""), "worker"));
+    exit(start(WORKER.formatted(""), "worker"));
 
     assertThat(exit(follower)).isEqualTo(3);
     assertThat(lines("p.bak")).containsExactly("two");
@@ -50,7 +50,7 @@ class CollectedInputsIT extends SeparateWorkers {
   @Test
   void aLaterCollectorPutsBackAnInputThatAnEarlierOneCouldNotKnow() {
     succeed("gleaner fill --job c ::: p p.bak");
-    var _ = exit(start(WORKER.formatted("--max-items 1"), "worker"));
+    exit(start(WORKER.formatted("--max-items 1"), "worker"));
     assertThat(exit(start("gleaner results c", "early"))).isOne();
     assertThat(lines("p.bak")).containsExactly("one");
     succeed(WORKER.formatted(""));

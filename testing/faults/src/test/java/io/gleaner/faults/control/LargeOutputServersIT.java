@@ -93,7 +93,7 @@ class LargeOutputServersIT extends ShellLines {
     } finally {
       workers.descendants().forEach(ProcessHandle::destroyForcibly);
       workers.destroyForcibly();
-      var _ = exit(shell(setup + "gleaner delete " + job + " >/dev/null 2>&1"));
+      exit(shell(setup + "gleaner delete " + job + " >/dev/null 2>&1"));
     }
   }
 

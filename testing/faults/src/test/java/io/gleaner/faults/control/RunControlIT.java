@@ -55,7 +55,7 @@ class RunControlIT extends ShellLines {
                 + " --job "
                 + job
                 + " --detach -p 1 --max-attempts 2 -- sh item.sh {} 2>said; kill -HUP 0"));
-    var _ = exit(shell("setsid -w sh start.sh"));
+    exit(shell("setsid -w sh start.sh"));
     assertThat(lines("said")).last().asString().contains("is running in the background");
 
     assertThat(exit(shell(gleaner("scale " + job) + " -p 2 2>scaled"))).isZero();

@@ -88,7 +88,7 @@ class SharedFolderServersIT extends ShellLines {
 
     Process successor = startAndAwaitSecondItem("b");
     write("go-a", "");
-    var _ = exit(shell("kill -CONT " + paused));
+    exit(shell("kill -CONT " + paused));
     assertThat(exit(old)).isEqualTo(1);
     assertThat(errors("a")).contains("was taken over");
     write("go-b", "");
@@ -104,7 +104,7 @@ class SharedFolderServersIT extends ShellLines {
     Process old = startAndAwaitSecondItem("a");
     String paused = pause(old);
     assertThat(exit(on("b", "delete", "--force " + job))).isZero();
-    var _ = exit(shell("kill -CONT " + paused));
+    exit(shell("kill -CONT " + paused));
     assertThat(exit(old)).isEqualTo(1);
     assertThat(folder.resolve(state)).doesNotExist();
   }
@@ -176,7 +176,7 @@ class SharedFolderServersIT extends ShellLines {
     String ids =
         family.stream().map(it -> Long.toString(it.pid())).collect(Collectors.joining(" "));
     // The command fails if one of the short-lived processes has ended.
-    var _ = exit(shell("kill -STOP " + ids));
+    exit(shell("kill -STOP " + ids));
     return ids;
   }
 

@@ -62,7 +62,7 @@ abstract class ShellLines {
 
   static void await(Process process, long millis) {
     try {
-      var _ = process.waitFor(millis, TimeUnit.MILLISECONDS);
+      process.waitFor(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

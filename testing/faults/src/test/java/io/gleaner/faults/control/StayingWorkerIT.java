@@ -58,7 +58,7 @@ class StayingWorkerIT extends SeparateWorkers {
   @Test
   void aFillWhoseRetryEndsAtOnceDoesNotSayThatNothingRan() {
     String fill = "gleaner fill --job j --update --discard-results --max-attempts 1 ::: a";
-    var _ = start("gleaner worker --job j --stay -- false", "worker");
+    start("gleaner worker --job j --stay -- false", "worker");
     awaitLines("worker", WAITS, 1);
     succeed(fill);
     awaitLines("worker", WAITS, 2);

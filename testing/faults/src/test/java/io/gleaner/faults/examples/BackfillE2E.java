@@ -90,7 +90,7 @@ class BackfillE2E {
     server.stop();
     assertThat(survivor.waitFor(OUTAGE.toSeconds(), TimeUnit.SECONDS)).isFalse();
     assertThat(updated(sql)).isLessThan(ROWS);
-    var _ = serve(server.getPort());
+    serve(server.getPort());
     assertThat(fill.waitFor()).as(project.text("said")).isZero();
     project.assertComplete();
     assertThat(updated(sql)).isEqualTo(ROWS);

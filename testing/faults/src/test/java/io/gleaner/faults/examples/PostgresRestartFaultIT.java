@@ -82,13 +82,13 @@ class PostgresRestartFaultIT {
     // With a single attempt, each one that is lost leaves a dead letter.
     project.succeed(line("gleaner fill") + " --max-attempts 1");
     for (int worker = 0; worker < 2; worker++) {
-      var _ = project.start("exec " + line("gleaner worker"), "workers");
+      project.start("exec " + line("gleaner worker"), "workers");
     }
 
     for (String mode : List.of("fast", "immediate", "fast")) {
       long goal = updated() + ROWS / 15;
       Awaitility.await().atMost(Duration.ofMinutes(3)).until(() -> updated() > goal);
-      var _ = Command.output(List.of(POSTGRES, "restart", data, mode));
+      Command.output(List.of(POSTGRES, "restart", data, mode));
     }
     assertThat(updated()).as("rows that were updated before the last restart").isLessThan(ROWS);
 

@@ -32,7 +32,7 @@ class FileHistoryServersIT {
           }
         }) {
       // A failed test may have left the Job on the servers.
-      var _ = driver.delete(new FileHistory.Job("A", FileHistory.JOB_NAME, ""));
+      driver.delete(new FileHistory.Job("A", FileHistory.JOB_NAME, ""));
       FileJudge.play(history, driver, site);
     }
   }

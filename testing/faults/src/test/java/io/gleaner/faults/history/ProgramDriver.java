@@ -78,7 +78,7 @@ final class ProgramDriver implements Driver, AutoCloseable {
           .atMost(TIMEOUT)
           .until(() -> !run.isAlive() || hasStateFile(project, file));
       if (run.isAlive()) {
-        var _ = exitCode(new ProcessBuilder("kill", "-" + signal, "" + run.pid()).start());
+        exitCode(new ProcessBuilder("kill", "-" + signal, "" + run.pid()).start());
       }
     }
     int exitCode = exitCode(run);
@@ -168,7 +168,7 @@ final class ProgramDriver implements Driver, AutoCloseable {
   @Override
   public void close() throws IOException {
     if (first != null && !variables.isEmpty()) {
-      var _ = exitCode(start(first, List.of("delete", job)));
+      exitCode(start(first, List.of("delete", job)));
     }
   }
 }

@@ -88,13 +88,11 @@ public class ProgramFileDriver implements FileDriver, AutoCloseable {
   public void useCache() throws IOException {
     Path bin = Files.createDirectories(site.root().resolve("engine"));
     Files.writeString(bin.resolve("apptainer"), "#!/bin/sh\nexit 1\n").toFile().setExecutable(true);
-    var _ =
-        start(
-                List.of(
-                    "run --container tool:1 --container-engine apptainer -- echo ::: 1".split(" ")),
-                site.root().resolve("state-engine"),
-                Map.of("PATH", bin + File.pathSeparator + System.getenv("PATH")))
-            .await();
+    start(
+            List.of("run --container tool:1 --container-engine apptainer -- echo ::: 1".split(" ")),
+            site.root().resolve("state-engine"),
+            Map.of("PATH", bin + File.pathSeparator + System.getenv("PATH")))
+        .await();
   }
 
   private Command start(List<String> arguments, Path state, Map<String, String> variables)

@@ -87,7 +87,7 @@ final class ProgramResultDriver implements ResultDriver, AutoCloseable {
   @Override
   public void close() throws IOException {
     try (redis) {
-      var _ = runElsewhere("delete", job, "--force");
+      runElsewhere("delete", job, "--force");
     }
   }
 }

@@ -96,6 +96,6 @@ final class RestorableRedis implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = process.destroyForcibly().onExit().join();
+    process.destroyForcibly().onExit().join();
   }
 }

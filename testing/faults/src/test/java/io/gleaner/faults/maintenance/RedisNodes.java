@@ -102,7 +102,7 @@ final class RedisNodes implements AutoCloseable {
   void kill(int port) {
     Process process = processes.remove(port);
     if (process != null) {
-      var _ = process.destroyForcibly().onExit().join();
+      process.destroyForcibly().onExit().join();
     }
   }
 

@@ -43,7 +43,7 @@ final class Sentinels {
           if (primary(leader) != old) {
             return true;
           }
-          var _ = send(leader, "SENTINEL FAILOVER main");
+          send(leader, "SENTINEL FAILOVER main");
           return false;
         });
     RedisNodes.awaitReplicas(primary(leader), replicas);

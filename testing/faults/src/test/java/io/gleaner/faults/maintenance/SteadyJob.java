@@ -127,7 +127,7 @@ final class SteadyJob implements AutoCloseable {
     producer.shutdownNow();
     for (Process process : processes.values()) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
-      var _ = process.destroyForcibly().onExit().join();
+      process.destroyForcibly().onExit().join();
     }
   }
 }

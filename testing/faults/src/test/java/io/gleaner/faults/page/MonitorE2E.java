@@ -122,7 +122,7 @@ class MonitorE2E {
   void aFilledAndASubmittedJobAreFoundReadAndRetriedInABrowser() throws Exception {
     fillAndWork("invoices", FAILS_AT_LAST, 3, "--queue-type=classic");
     try (GleanerClient client = connect()) {
-      var _ = client.job("export-4711").items(items(40)).maxAttempts(1).submit();
+      client.job("export-4711").items(items(40)).maxAttempts(1).submit();
     }
     work("export-4711", FAILS_AT_LAST, 3);
     Running monitor = monitor();
@@ -248,7 +248,7 @@ class MonitorE2E {
     assertThat(gleaner("fill", "--job=reindex", "--items=long", "--max-attempts=1").waitFor())
         .isZero();
     String failsOften = "sleep 0.2; [ $(($0 % 4)) != 0 ] || { echo no index for $0 >&2; exit 1; }";
-    var _ = gleaner("worker", "--job=reindex", "--", "sh", "-c", failsOften);
+    gleaner("worker", "--job=reindex", "--", "sh", "-c", failsOften);
     Running monitor = monitor();
     try (Browser browser = browser()) {
       browser.open(monitor.page + "#key=" + KEY);
@@ -439,7 +439,7 @@ class MonitorE2E {
       Map<String, String> parameters = Map.of("requestedBy", "Ada <ada@example.com>");
       Job job = client.job("orders").items(orders).parameters(parameters).maxAttempts(1).submit();
       try (var _ = client.worker("orders").concurrency(8).handler(MonitorE2E::export).start()) {
-        var _ = job.await();
+        job.await();
       }
     }
   }

@@ -97,7 +97,7 @@ class PlacesE2E {
   @AfterAll
   static void remove() {
     if (!forEngines.isEmpty()) {
-      var _ = bash("rm -rf \"$@\"", here, onCluster, forEngines);
+      bash("rm -rf \"$@\"", here, onCluster, forEngines);
     }
   }
 

@@ -36,7 +36,7 @@ class PlacesIT {
   void aProgramBehavesAsItDoesWithoutGleanerOrTheCauseIsNamed(
       String program, String place, String verdict) {
     assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "The programs need /usr/bin/python3.");
-    var _ = StandInSsh.withFarHost(folder);
+    StandInSsh.withFarHost(folder);
     String gleaner = System.getProperty("gleaner.program");
 
     String output =

@@ -155,7 +155,7 @@ class RemediesE2E {
   void theAdvisedOptionsHelp(Kind kind) {
     Trial trial = trialOf(kind);
 
-    var _ = here.sh(trial.before);
+    here.sh(trial.before);
     String messages =
         here.sh("(EXPORTED=given gleaner run %s) >/dev/null || true".formatted(trial.line));
 

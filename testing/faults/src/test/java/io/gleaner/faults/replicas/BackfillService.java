@@ -79,7 +79,7 @@ public final class BackfillService {
   private static void hesitate() {
     System.out.println("halfway");
     try {
-      var _ = System.in.read();
+      System.in.read();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -24,7 +24,7 @@ public final class ExportService {
         .worker(args[0])
         .concurrency(4)
         .handler((context, item) -> {
-          var _ = hurry.await(2, TimeUnit.MILLISECONDS);
+          hurry.await(2, TimeUnit.MILLISECONDS);
           return Bytes.EMPTY;
         })
         .onEnd(end -> {
@@ -35,7 +35,7 @@ public final class ExportService {
         })
         .start();
     System.out.println("started");
-    var _ = System.in.read();
+    System.in.read();
     hurry.countDown();
   }
 }

@@ -71,14 +71,13 @@ class FaultIT extends SoakRuns {
     List<Planned> schedule =
         Collections.nCopies(
             12, new Planned(0, 2 * LEASE_MILLIS, 0, /* overlapping= */ false, SEED));
-    var _ =
-        holds((gleaner, backend) ->
-            new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
-                .run(
-                    0,
-                    SEED,
-                    Shape.of(0, SEED, 4 * ITEMS, LEASE_MILLIS),
-                    schedule,
-                    folder.resolve("run")));
+    holds((gleaner, backend) ->
+        new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
+            .run(
+                0,
+                SEED,
+                Shape.of(0, SEED, 4 * ITEMS, LEASE_MILLIS),
+                schedule,
+                folder.resolve("run")));
   }
 }

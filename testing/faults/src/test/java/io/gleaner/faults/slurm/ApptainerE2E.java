@@ -24,7 +24,7 @@ class ApptainerE2E {
   static void installApptainer() {
     Promised.orSkip("software");
     for (String host : List.of("login", "node1", "node2", "node3")) {
-      var _ = Command.output(List.of(Rigs.ENGINES, "equip", host));
+      Command.output(List.of(Rigs.ENGINES, "equip", host));
     }
   }
 

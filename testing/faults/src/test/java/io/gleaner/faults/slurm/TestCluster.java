@@ -59,13 +59,13 @@ final class TestCluster {
 
   /** Runs the script that crashes and heals hosts, and runs commands on them as root. */
   static void hosts(String... arguments) {
-    var _ = here("\"${0%/*}/hosts\" \"$@\"", arguments);
+    here("\"${0%/*}/hosts\" \"$@\"", arguments);
   }
 
   /** Copies an example project below the folder, where the cluster's user may write to it. */
   void copy(ExampleProject project) throws IOException {
     project.copyBelow(folder);
-    var _ = here("chmod -R a+rwX \"$1/docs\"", folder.toString());
+    here("chmod -R a+rwX \"$1/docs\"", folder.toString());
   }
 
   /** Runs a bash script that must succeed, and returns all that it printed. */
@@ -93,24 +93,22 @@ final class TestCluster {
 
   /** Starts a run in the same way, after a script that writes its input. */
   void begin(String preparation, String arguments) {
-    var _ =
-        sh(
-            """
-            rm -f code; %s
-            (set +e; gleaner run --on slurm %s >out 2>err & echo $! >pid; wait $!; echo $? >code) </dev/null >/dev/null 2>&1 &
-            """
-                .formatted(preparation, arguments));
+    sh(
+        """
+        rm -f code; %s
+        (set +e; gleaner run --on slurm %s >out 2>err & echo $! >pid; wait $!; echo $? >code) </dev/null >/dev/null 2>&1 &
+        """
+            .formatted(preparation, arguments));
   }
 
   /** Gives each host its own lock files in a Job's state folder. */
   void useLocalLocks(String job) {
-    var _ =
-        here("\"$0\" local-locks \"$1\"", folder.resolve("state/gleaner/jobs/" + job).toString());
+    here("\"$0\" local-locks \"$1\"", folder.resolve("state/gleaner/jobs/" + job).toString());
   }
 
   /** Kills the run with SIGKILL, and waits until it is gone. */
   void kill() {
-    var _ = sh("kill -9 $(cat pid)");
+    sh("kill -9 $(cat pid)");
     until(() -> !read("code").isEmpty());
   }
 
@@ -133,7 +131,7 @@ final class TestCluster {
 
   /** Runs the script that controls the cluster. */
   static void rig(String... arguments) {
-    var _ = here("\"$0\" \"$@\"", arguments);
+    here("\"$0\" \"$@\"", arguments);
   }
 
   List<String> queue() {
@@ -160,7 +158,6 @@ final class TestCluster {
 
   /** Ends what a failed test may have left running. */
   void clear() {
-    var _ =
-        sh("if [ -f pid ] && [ ! -f code ]; then kill -9 \"$(cat pid)\" || true; fi; scancel --me");
+    sh("if [ -f pid ] && [ ! -f code ]; then kill -9 \"$(cat pid)\" || true; fi; scancel --me");
   }
 }

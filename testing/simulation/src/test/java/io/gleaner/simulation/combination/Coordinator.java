@@ -120,7 +120,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
       planned = rerun.isPlanned();
       opened = run.session();
       run.adopt(this, job, env(), WorkSources.of(job, env()), false);
-      var _ = run.start(this);
+      run.start(this);
       session.complete(run.session());
       try {
         JobSnapshot end = run.runToEnd(this).job();

@@ -35,7 +35,7 @@ final class Soak {
 
   static void run(Stream<Draw> draws) {
     // This skips the test if the build has no servers.
-    var _ = RealBroker.uri();
+    RealBroker.uri();
     Soak soak = new Soak(draws);
     CompletableFuture.allOf(
             Stream.generate(() ->

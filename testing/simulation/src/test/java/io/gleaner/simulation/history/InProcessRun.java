@@ -119,7 +119,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
             new StoppableHandover(home, locator.folder(JOB), servers.points()), backend, stop)) {
       planned = rerun.isPlanned();
       run.adopt(this, job, env(), WorkSources.of(job, env()), invocation.has("--new-command"));
-      var _ = run.start(this);
+      run.start(this);
       try {
         JobSnapshot end = run.runToEnd(this).job();
         servers.points().pass("the end");

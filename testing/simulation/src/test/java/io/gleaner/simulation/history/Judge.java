@@ -67,7 +67,7 @@ public final class Judge {
         if (run == History.Run.EDIT_IN_PLACE) {
           refreshInPlace(random);
         } else if (invocation.has("--refresh")) {
-          var _ = refresh(invocation, random);
+          refresh(invocation, random);
           if (complete && !project.declaresInputs() && random.nextInt(3) == 0) {
             declareInputs();
           }
@@ -78,7 +78,7 @@ public final class Judge {
     }
     if (!complete) {
       transcript.add("REPAIR " + editor.repair());
-      var _ = refresh(Invocation.REFRESH, new Random(0));
+      refresh(Invocation.REFRESH, new Random(0));
     }
   }
 
@@ -125,7 +125,7 @@ public final class Judge {
     transcript.add("DECLARE_INPUTS");
     project.declareInputs();
     model.inputsDeclared();
-    var _ = runJudged(Invocation.REFRESH);
+    runJudged(Invocation.REFRESH);
   }
 
   /** Refreshes as a user would, who corrects what is refused. */

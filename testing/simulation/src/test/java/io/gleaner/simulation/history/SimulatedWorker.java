@@ -55,7 +55,7 @@ final class SimulatedWorker implements WorkerPool {
     this.job = job;
     this.handler = handler;
     this.attempts = attempts;
-    var _ = send(new LedgerRequest.Open(job.uid(), summary().spec()));
+    send(new LedgerRequest.Open(job.uid(), summary().spec()));
   }
 
   static Sample sampleOf(WorkItem item) {
@@ -129,12 +129,11 @@ final class SimulatedWorker implements WorkerPool {
       boolean killed = servers.points().isKilledAt("the commit of " + sample);
       attempts.add(new Driver.Attempt(sample, !killed && outcome.exitCode() == 0, !killed));
       if (killed) {
-        var _ = send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
+        send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
         return false;
       }
     }
-    var _ =
-        exchange(List.of(new Commit(grant, granted.attempt(), item.body(), outcome, 0)), List.of());
+    exchange(List.of(new Commit(grant, granted.attempt(), item.body(), outcome, 0)), List.of());
     return true;
   }
 

@@ -45,20 +45,19 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
    * @param startNanos when this worker was started
    */
   void awaitUpdate(long startNanos, Notices notices) {
-    var _ =
-        new ServerWait(timeout, notices)
-            .connect(() -> {
-              try (RedisLedger connected = connect()) {
-                Predicate<Optional<JobSnapshot>> updated =
-                    state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
-                if (!updated.test(connected.summary())) {
-                  notices.say(
-                      "Waiting for the coordinator to update the list of Job %s.".formatted(job));
-                  await(connected, updated);
-                }
-                return true;
-              }
-            });
+    new ServerWait(timeout, notices)
+        .connect(() -> {
+          try (RedisLedger connected = connect()) {
+            Predicate<Optional<JobSnapshot>> updated =
+                state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
+            if (!updated.test(connected.summary())) {
+              notices.say(
+                  "Waiting for the coordinator to update the list of Job %s.".formatted(job));
+              await(connected, updated);
+            }
+            return true;
+          }
+        });
   }
 
   private static boolean isCurrent(JobSnapshot state, RedisLedger connected, long startNanos) {

@@ -231,7 +231,7 @@ final class WorkerCommand implements Callable<Integer> {
       HandlerClassPath.check(
           handling.classpathEntries().stream().map(Path::of).toList(), handling.handler());
     } else if (!handling.hasSoftware()) {
-      var _ = ProcessChoice.of(handling.with(JobSettings.COLUMNS, true), command);
+      ProcessChoice.of(handling.with(JobSettings.COLUMNS, true), command);
     }
   }
 

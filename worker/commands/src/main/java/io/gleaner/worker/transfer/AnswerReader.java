@@ -191,7 +191,7 @@ final class AnswerReader implements AutoCloseable {
   @Override
   public void close() {
     // The replies are not awaited: the coordinator removes the streams of a silent worker.
-    var _ = streams.remove(requestStream);
-    var _ = streams.remove(answerStream);
+    streams.remove(requestStream);
+    streams.remove(answerStream);
   }
 }

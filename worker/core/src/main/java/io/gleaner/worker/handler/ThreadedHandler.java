@@ -216,9 +216,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     boolean interrupted = false;
     while (!executor.isTerminated() && System.nanoTime() - startedAt < timeout.toNanos()) {
       try {
-        var _ =
-            executor.awaitTermination(
-                timeout.toNanos() - (System.nanoTime() - startedAt), TimeUnit.NANOSECONDS);
+        executor.awaitTermination(
+            timeout.toNanos() - (System.nanoTime() - startedAt), TimeUnit.NANOSECONDS);
       } catch (InterruptedException _) {
         interrupted = true;
       }

@@ -44,7 +44,7 @@ public final class HostedWorker implements ServingWorker {
   public synchronized void start(boolean stays) {
     newIdentity().connect("check").close();
     if (!hosting.servers().brokerIsRedis()) {
-      var _ = AmqpConnections.to(hosting.servers().brokerUri()).check();
+      AmqpConnections.to(hosting.servers().brokerUri()).check();
     }
     Thread started =
         DaemonThreads.supervised(
@@ -118,7 +118,7 @@ public final class HostedWorker implements ServingWorker {
           err,
           (ready, ledger) -> addListeners(run, ready, ledger));
     } finally {
-      var _ = setCurrent(null);
+      setCurrent(null);
     }
   }
 

@@ -69,7 +69,7 @@ public record Hosting(
         ended,
         handling.maxStopTime().plus(RELEASE_TIMEOUT).minusNanos(System.nanoTime() - askedAt))) {
       interrupt.run();
-      var _ = endsWithin(ended, INTERRUPT_TIMEOUT);
+      endsWithin(ended, INTERRUPT_TIMEOUT);
     }
   }
 

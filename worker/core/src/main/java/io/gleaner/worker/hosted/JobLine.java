@@ -170,7 +170,7 @@ public final class JobLine {
     }
     if (!closed && inTurn.size() < slots) {
       // A Job that gets its turn at once need not be noted as waiting.
-      var _ = step(now());
+      step(now());
     }
     notifyAll();
   }

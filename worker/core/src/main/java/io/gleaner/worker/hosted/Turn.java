@@ -133,7 +133,7 @@ final class Turn {
   /** Stops the worker as SIGTERM does. */
   void stop() {
     abandonIfConnecting();
-    var _ = threadWorker.stop(hosting.handling().drain().toMillis());
+    threadWorker.stop(hosting.handling().drain().toMillis());
   }
 
   synchronized void interrupt() {
@@ -176,7 +176,7 @@ final class Turn {
   private void serve() {
     Notices notices = Notices.to(it -> hosting.notices().say("Job " + who.job() + ": " + it));
     try (PrintStream err = NoticeStream.to(notices)) {
-      var _ = threadWorker.run(Staying.endlessWait(notices), err, this::adopt);
+      threadWorker.run(Staying.endlessWait(notices), err, this::adopt);
     } catch (InterruptedException | CancellationException | JobGoneException _) {
       // The turn is over, and nothing is wrong with the Job.
     } catch (RuntimeException e) {

@@ -96,7 +96,7 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   private void run() {
     try (sink) {
       while (!closed) {
-        var _ = wakeUps.tryAcquire(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        wakeUps.tryAcquire(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         wakeUps.drainPermits();
         ship();
       }
@@ -127,7 +127,7 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
     closed = true;
     wakeUps.release();
     try {
-      var _ = stopped.await(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      stopped.await(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

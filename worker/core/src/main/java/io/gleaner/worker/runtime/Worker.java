@@ -355,12 +355,11 @@ public final class Worker {
       }
     } catch (GleanerException refusal) {
       // A registered worker would keep the user from deleting or updating the Job.
-      var _ =
-          ledger
-              .send(new LedgerRequest.Leave(machine.settings().id()))
-              .handle((reply, error) -> true)
-              .toCompletableFuture()
-              .join();
+      ledger
+          .send(new LedgerRequest.Leave(machine.settings().id()))
+          .handle((reply, error) -> true)
+          .toCompletableFuture()
+          .join();
       throw refusal;
     }
     consumer = queue.apply(spec);

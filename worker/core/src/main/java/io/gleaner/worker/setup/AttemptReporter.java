@@ -105,7 +105,7 @@ public final class AttemptReporter implements Ledger.Hints, JobListener {
   /** Reports why an item waits. A lost report is not repeated, because it would be out of date. */
   @Override
   public void pausing(Commit commit, CommitOutcome answer) {
-    var _ = PauseReport.of(commit, answer, names).sendTo(streams);
+    PauseReport.of(commit, answer, names).sendTo(streams);
   }
 
   @Override

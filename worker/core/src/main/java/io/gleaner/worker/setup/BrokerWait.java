@@ -44,11 +44,10 @@ final class BrokerWait {
     } finally {
       if (ledger != null) {
         try (RedisLedger connected = ledger) {
-          var _ =
-              WaitingWorker.remove(connected.streams())
-                  .handle((state, error) -> true)
-                  .toCompletableFuture()
-                  .join();
+          WaitingWorker.remove(connected.streams())
+              .handle((state, error) -> true)
+              .toCompletableFuture()
+              .join();
         }
       }
     }

@@ -136,9 +136,8 @@ public record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices n
       public void working() {
         if (hasPlaceholders(settings) && !settings.columns() && !settings.stdin()) {
           // The record is certain to be stored only once there is an item.
-          var _ =
-              ColumnRecord.read(streams)
-                  .thenAccept(read -> read.ifPresent(ColumnUse.this::noteBatches));
+          ColumnRecord.read(streams)
+              .thenAccept(read -> read.ifPresent(ColumnUse.this::noteBatches));
         }
       }
     };

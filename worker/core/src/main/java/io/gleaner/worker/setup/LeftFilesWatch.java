@@ -68,10 +68,9 @@ final class LeftFilesWatch implements JobListener {
       handler.close();
     }
     files.finish();
-    var _ =
-        lastSent
-            .handle((state, error) -> true)
-            .completeOnTimeout(false, SEND_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-            .join();
+    lastSent
+        .handle((state, error) -> true)
+        .completeOnTimeout(false, SEND_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 }

@@ -74,7 +74,7 @@ public final class PreparationWatch {
 
   private void terminated() {
     if (isPreparing() && abandon(ExitCode.STOPPED)) {
-      var _ = endsWithin(CLEAN_UP_SECONDS);
+      endsWithin(CLEAN_UP_SECONDS);
       Runtime.getRuntime().halt(ExitCode.STOPPED.code());
     }
   }
@@ -115,7 +115,7 @@ public final class PreparationWatch {
   private synchronized void end(@Nullable Handler opened) throws Abandoned {
     over.countDown();
     if (verdict != null) {
-      var _ = Thread.interrupted();
+      Thread.interrupted();
       if (opened != null) {
         opened.close();
       }

@@ -97,7 +97,7 @@ public record Staying(WorkerIdentity who, Notices notices) {
         if (first) {
           notices.say("Waiting for Job %s to be filled, retried or resumed.".formatted(who.job()));
         }
-        var _ = changes.tryAcquire(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        changes.tryAcquire(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         changes.drainPermits();
       }
     }

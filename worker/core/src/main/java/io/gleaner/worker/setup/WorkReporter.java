@@ -93,15 +93,14 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
     if (job != null && hasSucceeded && ColumnUse.hasPlaceholders(run.handling())) {
       Provenance.Work now = workNow(job.fingerprint());
       if (!now.equals(job.work())) {
-        var _ = now.recordSuccess(streams);
+        now.recordSuccess(streams);
         report(job.spec(), now);
       }
     }
-    var _ =
-        lastReport
-            .handle((done, error) -> true)
-            .completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .join();
+    lastReport
+        .handle((done, error) -> true)
+        .completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private Provenance.Work workNow(Supplier<String> fingerprint) {
@@ -118,7 +117,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
     Membership job = membership;
     if (job != null) {
       if (hasSucceeded) {
-        var _ = job.work().recordSuccess(streams);
+        job.work().recordSuccess(streams);
       }
       report(job.spec(), job.work());
     }
@@ -126,7 +125,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
 
   private void report(LedgerSpec spec, Provenance.Work work) {
     if (run.handling().usesNumber(run.command())) {
-      var _ = Provenance.recordUseOfNumbers(streams);
+      Provenance.recordUseOfNumbers(streams);
     }
     lastReport =
         work.recordPresence(streams)

@@ -95,6 +95,6 @@ class DemandTest {
   }
 
   private void send(LedgerRequest request) {
-    var _ = ledger.send(request).toCompletableFuture().join();
+    ledger.send(request).toCompletableFuture().join();
   }
 }

@@ -92,7 +92,7 @@ class RunningChunksTest extends MachineCase {
 
   @Test
   void aChunkIsSplitIfItsPreviousPartHasNoAnswer() {
-    var _ = commitPart();
+    commitPart();
 
     step(new WorkerEvent.ChunkAdvanced(CHUNK, done(1), 10_000));
 

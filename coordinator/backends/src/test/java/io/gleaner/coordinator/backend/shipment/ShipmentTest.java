@@ -106,7 +106,7 @@ class ShipmentTest {
     List<String> notices = new ArrayList<>();
     OwnPath scratch = OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow();
     CondaShipment flawed = new CondaShipment(files(), scratch, Map.of(), Notices.to(notices::add));
-    var _ = flawed.pack("copy", "python3");
+    flawed.pack("copy", "python3");
     write("pkgs/a/info", "");
     Shipment sound = new CondaShipment(files(), scratch, Map.of(), Notices.to(notices::add));
 

@@ -48,7 +48,7 @@ public final class FullScreen implements AutoCloseable {
   private synchronized void enter() {
     // A read times out after a tenth of a second, which is enough for the rest of an escape
     // sequence.
-    var _ = Terminal.stty("-icanon", "-echo", "min", "0", "time", "1");
+    Terminal.stty("-icanon", "-echo", "min", "0", "time", "1");
     out.print(ENTER);
     out.flush();
     here = true;
@@ -60,7 +60,7 @@ public final class FullScreen implements AutoCloseable {
       here = false;
       out.print(LEAVE);
       out.flush();
-      var _ = Terminal.stty(before);
+      Terminal.stty(before);
     }
   }
 

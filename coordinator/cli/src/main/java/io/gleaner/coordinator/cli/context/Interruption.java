@@ -241,7 +241,7 @@ public final class Interruption {
     long self = ProcessHandle.current().pid();
     ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + self);
     // If the signal cannot be sent, the program continues.
-    var _ = ShortProgram.of(kill, Duration.ofSeconds(10)).uninterruptible().run();
+    ShortProgram.of(kill, Duration.ofSeconds(10)).uninterruptible().run();
   }
 
   /** Runs one action before Ctrl-Z stops the program, and another when it continues. */

@@ -197,7 +197,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
         if (last || !read) {
           return;
         }
-        var _ = open.objects().awaitChange(Long.MAX_VALUE, LOOK);
+        open.objects().awaitChange(Long.MAX_VALUE, LOOK);
       }
     }
   }

@@ -71,7 +71,7 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
       remaining.forEach(this::requireNotFailed);
     }
     if (condition.equals(FAILED) && COMPLETE.isMet(object)) {
-      var _ = poll(() -> false, Collections.min(List.of(LINGER, timeout)));
+      poll(() -> false, Collections.min(List.of(LINGER, timeout)));
       throw GleanerException.permanent(key + " is complete, so it will never fail.");
     }
     return false;

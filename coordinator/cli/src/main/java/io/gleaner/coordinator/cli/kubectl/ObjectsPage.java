@@ -107,7 +107,7 @@ record ObjectsPage(
         .retry(
             choice,
             indexes -> {
-              var _ = objects.editor().retry(key, indexes);
+              objects.editor().retry(key, indexes);
               return "";
             });
   }
@@ -125,9 +125,7 @@ record ObjectsPage(
         CommonOptions.require(count >= 0, "How many workers? 0 or more.");
         editor.scale(key, count);
       }
-      case "retry" -> {
-        var _ = editor.retry(key, List.of());
-      }
+      case "retry" -> editor.retry(key, List.of());
       default -> throw GleanerException.configuration("Nothing here can " + action + ".");
     }
     return "";

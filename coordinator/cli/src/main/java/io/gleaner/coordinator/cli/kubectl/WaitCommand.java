@@ -129,7 +129,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   private List<ObjectKey> selected(ObjectWaiter waiter) {
     ObjectSelection selection = ObjectSelection.parse(words, selector.parse());
     if (waiter.condition().equals(new WaitCondition.Existence(true))) {
-      var _ = waiter.poll(() -> !selection.keys(waiter.plane()).isEmpty(), waiter.timeout());
+      waiter.poll(() -> !selection.keys(waiter.plane()).isEmpty(), waiter.timeout());
     }
     List<ObjectKey> keys = selection.keys(waiter.plane());
     if (keys.isEmpty() && !waiter.condition().equals(new WaitCondition.Existence(false))) {

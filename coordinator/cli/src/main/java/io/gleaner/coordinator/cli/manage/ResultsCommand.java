@@ -134,19 +134,16 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   /** Explains the first failures that no worker has reported, because the command had succeeded. */
   private static List<String> reasonsOfRetractions(ResultLog log) {
     List<String> reasons = new ArrayList<>();
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              if (reasons.size() < MAX_REASONS
-                  && entry.outcome().mayRetract()
-                  && log.isNewest(entry)) {
-                ItemResult result = log.numbering().toLedger(entry.outcome());
-                reasons.add(
-                    "%s has failed: %s"
-                        .formatted(new WorkItem(result.index(), result.item()), result.error()));
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          if (reasons.size() < MAX_REASONS && entry.outcome().mayRetract() && log.isNewest(entry)) {
+            ItemResult result = log.numbering().toLedger(entry.outcome());
+            reasons.add(
+                "%s has failed: %s"
+                    .formatted(new WorkItem(result.index(), result.item()), result.error()));
+          }
+        });
     return reasons;
   }
 }

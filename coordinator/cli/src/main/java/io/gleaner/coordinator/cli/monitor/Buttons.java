@@ -116,7 +116,7 @@ final class Buttons {
 
   private static boolean canDeclare(QueueAccess queue) {
     try {
-      var _ = queue.admin().create();
+      queue.admin().create();
       return true;
     } catch (GleanerException e) {
       if (e.kind() != ErrorKind.CONFIGURATION) {

@@ -132,7 +132,7 @@ final class MonitorPage implements PageSource, AutoCloseable {
   private String press(String at, String action, List<Long> positions) {
     JobName job = new JobName(at);
     // This refuses a Job of another version, which the action would upgrade.
-    var _ = summary(job);
+    summary(job);
     return context.worded(buttons.press(job, action, positions, () -> monitor.follow(job.value())));
   }
 

@@ -50,7 +50,7 @@ public final class FillOptions {
         "--refresh compares results, and --discard-results keeps none. Without --refresh, --update retries the failed items, and --redo-all starts the Job anew.");
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
-    var _ = endListener();
+    endListener();
   }
 
   /** Returns whether the items are sorted before they start. */

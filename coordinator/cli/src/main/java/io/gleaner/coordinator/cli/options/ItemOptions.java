@@ -202,7 +202,7 @@ public final class ItemOptions {
           "--pipe cuts one file or standard input into blocks: leave out ::: and further files.");
       combined = sweep.read();
       combinesPipes = sweep.hasPipe();
-      var _ = source();
+      source();
     }
   }
 

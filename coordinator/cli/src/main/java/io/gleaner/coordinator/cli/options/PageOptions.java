@@ -46,7 +46,7 @@ public final class PageOptions {
 
   /** Refuses an invalid address before anything is started. */
   public void check() {
-    var _ = address();
+    address();
   }
 
   /**

@@ -394,7 +394,7 @@ public final class WorkOptions extends HandlerOptions {
             Spool.peek(
                 file,
                 item -> {
-                  var _ = noteIfFirst(item);
+                  noteIfFirst(item);
                   return false;
                 }));
     return Optional.ofNullable(firstItem);

@@ -49,7 +49,7 @@ public final class InspectCommand extends CommonOptions implements Callable<Inte
       Installation.of(context.env()).ifPresent(here -> stored.ifPresent(here::requireOwnOrEnded));
       return 0;
     } catch (GleanerException refusal) {
-      var _ = context.tell(refusal, verbose);
+      context.tell(refusal, verbose);
       return REFUSED;
     }
   }

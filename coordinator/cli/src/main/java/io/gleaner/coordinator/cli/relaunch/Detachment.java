@@ -125,7 +125,7 @@ public final class Detachment {
         told = true;
       }
     }
-    var _ = Background.result(copying);
+    Background.result(copying);
     interruption.checkEnd();
     return handover.input().toFile();
   }
@@ -147,7 +147,7 @@ public final class Detachment {
         stopping = true;
         run.toHandle().destroy();
       }
-      var _ = new StopSignal().pause(POLL_INTERVAL);
+      new StopSignal().pause(POLL_INTERVAL);
     }
     messages.transferTo(context.err());
     if (stopping) {

@@ -206,7 +206,7 @@ final class Restart {
       // A terminal sends Ctrl-C to the run too, where a second one would mean to stop at once.
       // So it is passed on as SIGTERM, which a run that is stopping ignores.
       interrupted.set(true);
-      var _ = new StopSignal().pause(CTRL_C_DELAY);
+      new StopSignal().pause(CTRL_C_DELAY);
       run.toHandle().destroy();
     });
     int code = run.onExit().join().exitValue();

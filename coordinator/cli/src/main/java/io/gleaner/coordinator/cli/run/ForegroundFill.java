@@ -120,7 +120,7 @@ final class ForegroundFill extends Foreground {
 
   /** Publishes the items, and shows the results until the Job has ended. */
   ExitCode follow(WorkerBackend workers) {
-    var _ = start();
+    start();
     boolean created = run.session().opened().created();
     if (!created) {
       skipEarlierReports();
@@ -214,7 +214,7 @@ final class ForegroundFill extends Foreground {
 
   /** Skips the reports from before this command, whose causes may have been corrected since. */
   private void skipEarlierReports() {
-    var _ = newReports();
+    newReports();
   }
 
   private List<WorkerReport> newReports() {

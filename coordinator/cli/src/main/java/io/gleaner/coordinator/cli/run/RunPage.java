@@ -83,7 +83,7 @@ final class RunPage implements PageSource, AutoCloseable {
         .retry(
             choice,
             indexes -> {
-              var _ = session.retry(indexes);
+              session.retry(indexes);
               return Texts.count(indexes.size(), "item") + " put back.";
             });
   }

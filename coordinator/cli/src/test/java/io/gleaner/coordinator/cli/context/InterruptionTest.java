@@ -88,7 +88,7 @@ class InterruptionTest {
       Interruption interruption =
           Interruption.listen(CliContext.ofProcess(), Duration.ofMinutes(1), () -> "");
       System.out.println("listening");
-      var _ = interruption.stop.pause(Duration.ofMinutes(1));
+      interruption.stop.pause(Duration.ofMinutes(1));
       String self = String.valueOf(ProcessHandle.current().pid());
       new ProcessBuilder("kill", "-" + args[0], self).start().waitFor();
       Interruption.settle();

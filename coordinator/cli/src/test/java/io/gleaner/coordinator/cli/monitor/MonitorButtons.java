@@ -37,7 +37,7 @@ public final class MonitorButtons implements AutoCloseable {
 
   /** Presses the button beside one failed item, and returns the page's answer. */
   public String retry(long index) {
-    var _ = offered();
+    offered();
     return page.retry(job, new OneItem(index));
   }
 

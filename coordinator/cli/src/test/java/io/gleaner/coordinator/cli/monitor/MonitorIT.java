@@ -139,16 +139,15 @@ class MonitorIT {
     AtomicBoolean isMended = new AtomicBoolean();
     try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
       client.job("j").items(List.of("a")).submit();
-      var _ =
-          client
-              .worker("j")
-              .handler((_, item) -> item)
-              .onEnd(_ -> {
-                if (!isMended.get()) {
-                  throw new IOException("no mail server");
-                }
-              })
-              .start();
+      client
+          .worker("j")
+          .handler((_, item) -> item)
+          .onEnd(_ -> {
+            if (!isMended.get()) {
+              throw new IOException("no mail server");
+            }
+          })
+          .start();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> servers.read("j").orElseThrow().view().isOver());
@@ -171,9 +170,8 @@ class MonitorIT {
       Map<String, Object> parameters = Map.of("customer", 9_007_199_254_740_993L);
       Job submitted =
           client.job("j").jsonItems(List.of(1)).parameters(parameters).maxAttempts(1).submit();
-      var _ =
-          client.worker("j").jsonHandler(Integer.class, (_, number) -> 1 / (number - 1)).start();
-      var _ = submitted.await();
+      client.worker("j").jsonHandler(Integer.class, (_, number) -> 1 / (number - 1)).start();
+      submitted.await();
     }
     monitor.start();
 
@@ -248,15 +246,14 @@ class MonitorIT {
   void aJobThatWaitsForItsTurnNeedsNoAttentionUnlikeOneThatNoWorkerMatches() {
     Semaphore gate = new Semaphore(0);
     try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
-      var _ =
-          client
-              .worker("served-*")
-              .concurrency(1)
-              .handler((context, item) -> {
-                gate.acquire();
-                return item;
-              })
-              .start();
+      client
+          .worker("served-*")
+          .concurrency(1)
+          .handler((context, item) -> {
+            gate.acquire();
+            return item;
+          })
+          .start();
       try {
         client.job("served-first").items(List.of("a")).submit();
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(gate::hasQueuedThreads);

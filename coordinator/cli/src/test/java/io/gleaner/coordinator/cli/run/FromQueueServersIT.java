@@ -336,7 +336,7 @@ class FromQueueServersIT {
     Path ran = home.resolve("ran");
     try {
       Files.writeString(ran, "");
-      var _ = job.worker("--", "sh", "-c", "echo \"$1\" >>$0", ran.toString(), "{}");
+      job.worker("--", "sh", "-c", "echo \"$1\" >>$0", ran.toString(), "{}");
       return Files.readAllLines(ran);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -89,7 +89,7 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
     Filler filler = fill.start(new Owner(fill));
     filler.beforePublishing(item -> reached(Step.READ));
     filler.whenMarked(items -> reached(Step.MARKED));
-    var _ = filler.fill(/* seal= */ false);
+    filler.fill(/* seal= */ false);
     reached(Step.PUBLISHED);
     throw new IllegalStateException("The filler has not reached " + fatal);
   }

@@ -29,6 +29,6 @@ class KilledIntakeContainersIT extends KilledIntakeContract {
 
   @Override
   void control(String... words) {
-    var _ = rabbit.ctl(words);
+    rabbit.ctl(words);
   }
 }

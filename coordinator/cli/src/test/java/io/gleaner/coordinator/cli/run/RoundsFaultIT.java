@@ -167,7 +167,7 @@ class RoundsFaultIT {
 
   private void workAndGiveUp() throws IOException {
     String script = "echo \"$1\" >>\"$0\"; case $1 in bad*) exit 1; esac";
-    var _ = job.worker("--", "sh", "-c", script, home.resolve("ran").toString(), "{}");
+    job.worker("--", "sh", "-c", script, home.resolve("ran").toString(), "{}");
     for (String line : job.gleaner("dead-letters j -o json").out().lines().toList()) {
       JsonNode letter = new JsonMapper().readTree(line);
       if (!letter.has("givenUp")) {

@@ -351,15 +351,8 @@ class RoundsServersIT {
   void theCollectorOfSeparateWorkersFailsTheLaterMessage() throws IOException {
     queue.publish("x/a", "y/a");
     ok(fill(""));
-    var _ =
-        job.worker(
-            "--output=%s/out/{/}".formatted(home),
-            "--",
-            "sh",
-            "-c",
-            "echo $0 >$1",
-            "{}",
-            "{output}");
+    job.worker(
+        "--output=%s/out/{/}".formatted(home), "--", "sh", "-c", "echo $0 >$1", "{}", "{output}");
 
     Outcome results = job.gleaner("results j");
 
@@ -410,8 +403,7 @@ class RoundsServersIT {
   /** Runs a worker to the Job's end, and returns the items that it ran. The item "bad" fails. */
   private List<String> work() throws IOException {
     Path ran = Files.writeString(home.resolve("ran"), "");
-    var _ =
-        job.worker("--", "sh", "-c", "echo \"$1\" >>$0; test \"$1\" != bad", ran.toString(), "{}");
+    job.worker("--", "sh", "-c", "echo \"$1\" >>$0; test \"$1\" != bad", ran.toString(), "{}");
     return Files.readAllLines(ran);
   }
 

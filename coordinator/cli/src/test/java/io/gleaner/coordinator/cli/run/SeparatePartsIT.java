@@ -57,7 +57,7 @@ class SeparatePartsIT {
   @AfterEach
   void removeJob() {
     try (redis) {
-      var _ = gleaner("", "delete", job);
+      gleaner("", "delete", job);
     }
   }
 

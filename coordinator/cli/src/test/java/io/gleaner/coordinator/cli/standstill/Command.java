@@ -44,7 +44,7 @@ final class Command {
 
   /** Waits until the command has ended, and returns it. */
   Command ended() {
-    var _ = code();
+    code();
     return this;
   }
 

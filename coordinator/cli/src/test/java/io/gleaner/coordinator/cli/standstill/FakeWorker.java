@@ -22,7 +22,7 @@ final class FakeWorker {
   FakeWorker(Scene scene) {
     this.scene = scene;
     this.epoch = scene.awaitJob().view().epoch();
-    var _ = send(new LedgerRequest.Register(INFO));
+    send(new LedgerRequest.Register(INFO));
   }
 
   /** Sends heartbeats, but takes nothing from the queue. */
@@ -37,9 +37,7 @@ final class FakeWorker {
         "heartbeats",
         Duration.ofSeconds(2),
         scene.closed,
-        () -> {
-          var _ = scene.ledger.send(new LedgerRequest.Renew(info, List.of(), true, epoch));
-        });
+        () -> scene.ledger.send(new LedgerRequest.Renew(info, List.of(), true, epoch)));
   }
 
   /** Takes the first item for an hour, and falls silent. */
@@ -49,7 +47,7 @@ final class FakeWorker {
             send(new LedgerRequest.Exchange(INFO.id(), List.of(), List.of(Samples.claim(0))));
     var grant = new Grant(0, ((ClaimOutcome.Granted) claimed.claims().get(0)).token());
     var held = new LedgerRequest.Held(grant, 1, false, true, false, Duration.ofHours(1).toMillis());
-    var _ = send(new LedgerRequest.Renew(INFO, List.of(held), true, epoch));
+    send(new LedgerRequest.Renew(INFO, List.of(held), true, epoch));
   }
 
   private LedgerReply send(LedgerRequest request) {

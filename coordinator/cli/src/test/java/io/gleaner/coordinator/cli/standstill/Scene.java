@@ -129,7 +129,7 @@ final class Scene implements AutoCloseable {
   }
 
   void startWorker(String options) {
-    var _ = start("worker --job j -c 2 --await-servers 5m " + options + " ITEM");
+    start("worker --job j -c 2 --await-servers 5m " + options + " ITEM");
   }
 
   Job attach(Consumer<String> notices) {

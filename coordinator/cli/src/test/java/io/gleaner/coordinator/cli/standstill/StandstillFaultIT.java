@@ -121,7 +121,7 @@ class StandstillFaultIT {
     if (cause != Cause.BROKER_BLOCKED) {
       assertThat(fill.code()).isZero();
     }
-    var _ = scene.awaitJob();
+    scene.awaitJob();
     List<String> notices = new CopyOnWriteArrayList<>();
     try (Job job = scene.attach(notices::add)) {
       // Observers that start during the standstill have the harder task, if they can start at all.

@@ -99,7 +99,7 @@ final class Trouble {
 
   private static void mendDisk(Scene scene) {
     assertThat(snapshot(scene).delete()).isTrue();
-    var _ = scene.redis.tell("BGSAVE");
+    scene.redis.tell("BGSAVE");
   }
 
   private static File snapshot(Scene scene) {

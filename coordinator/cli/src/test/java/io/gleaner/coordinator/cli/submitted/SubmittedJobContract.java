@@ -184,7 +184,7 @@ abstract class SubmittedJobContract {
   @Test
   void suspendingAfterRunningItemsLetsThemEnd() throws InterruptedException {
     Job job = job().chunk(0).submit();
-    var _ = worker(blocks).concurrency(1).start();
+    worker(blocks).concurrency(1).start();
     awaitBlocked();
 
     job.suspendAfterRunningItems();
@@ -254,20 +254,19 @@ abstract class SubmittedJobContract {
   void foundItemsRunFindOthersAndAreRetried() throws InterruptedException {
     AtomicBoolean broken = new AtomicBoolean(true);
     Job job = job().submit();
-    var _ =
-        worker(succeeds)
-            .handler((context, item) -> {
-              if (item.text().equals(SPECIAL)) {
-                context.more(Bytes.utf8("a child"));
-              } else if (item.text().equals("a child")) {
-                context.more(Bytes.utf8("a grandchild"));
-              } else if (item.text().equals("a grandchild") && broken.getAndSet(false)) {
-                throw new PermanentFailure("broken");
-              }
-              succeeded.add(item.text());
-              return item;
-            })
-            .start();
+    worker(succeeds)
+        .handler((context, item) -> {
+          if (item.text().equals(SPECIAL)) {
+            context.more(Bytes.utf8("a child"));
+          } else if (item.text().equals("a child")) {
+            context.more(Bytes.utf8("a grandchild"));
+          } else if (item.text().equals("a grandchild") && broken.getAndSet(false)) {
+            throw new PermanentFailure("broken");
+          }
+          succeeded.add(item.text());
+          return item;
+        })
+        .start();
 
     assertThat(job.await().total()).hasValue(size + 2);
     assertThat(job.failures().map(Result::item)).containsExactly("a grandchild");
@@ -326,12 +325,12 @@ abstract class SubmittedJobContract {
   @Test
   void anotherWorkerOvertakesAStraggler() throws InterruptedException {
     Job job = job().speculate().submit();
-    var _ = worker(blocks).handler(blocks).concurrency(1).start();
+    worker(blocks).handler(blocks).concurrency(1).start();
     awaitBlocked();
 
     try (GleanerClient other = Gleaner.connect(broker, redis.uri())) {
       WorkHandler quick = forSpecialItem(succeeds);
-      var _ = other.worker("j").concurrency(2).handler(quick).start();
+      other.worker("j").concurrency(2).handler(quick).start();
       assertEachItemSucceedsOnce(job);
     }
   }
@@ -567,7 +566,7 @@ abstract class SubmittedJobContract {
 
   /** Starts a worker, which is closed with the client. */
   private void start(WorkHandler special) {
-    var _ = worker(special).start();
+    worker(special).start();
   }
 
   private void awaitBlocked() {

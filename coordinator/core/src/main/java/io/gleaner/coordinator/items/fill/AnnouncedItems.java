@@ -133,7 +133,7 @@ public final class AnnouncedItems implements AutoCloseable {
       for (long seen = -1; !closed && failure == null; ) {
         if (read.count() != seen) {
           seen = read.count();
-          var _ = changed.awaitNanos(held.isEmpty() ? IDLE_NANOS : LINGER_NANOS);
+          changed.awaitNanos(held.isEmpty() ? IDLE_NANOS : LINGER_NANOS);
         } else if (!held.isEmpty()) {
           release();
           seen = -1;

@@ -51,6 +51,6 @@ final class ColumnRecorder {
   private void store(ColumnRecord latest) {
     record = latest;
     breaksWhenStored = session.calls().breaks();
-    var _ = session.calls().streams(latest::storeIn);
+    session.calls().streams(latest::storeIn);
   }
 }

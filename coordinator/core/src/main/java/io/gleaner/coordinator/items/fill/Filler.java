@@ -248,7 +248,7 @@ public final class Filler {
     }
     planned.ifPresent(this::markWholeList);
     declare();
-    var _ = Background.run("proof", returnCheck, error -> {});
+    Background.run("proof", returnCheck, error -> {});
     try {
       while (true) {
         try {
@@ -287,7 +287,7 @@ public final class Filler {
     HighWaterMark known =
         planned.orElseGet(() -> sealed ? mark : AnnouncedItems.orLater(session, mark));
     try (ItemCursor cursor = input.items()) {
-      var _ = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
+      known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
       if ((planned.isPresent() || sealed) && cursor.next() != null) {
         throw new OtherInputException(
             "it has more than the " + known.items() + " items of before.");
@@ -451,7 +451,7 @@ public final class Filler {
       restore(QUEUE_RECREATED);
     }
     if (knowsListInAdvance()) {
-      var _ = publishMarked(session.read(LedgerReading::settled));
+      publishMarked(session.read(LedgerReading::settled));
       return new FillResult(mark.items(), true);
     }
     try (ItemCursor cursor = input.bufferedItems();

@@ -378,7 +378,7 @@ public final class JobSession implements AutoCloseable {
   /** Durably makes failed items of done ones. This does not require leadership. */
   public void retract(List<LedgerRequest.Retract> requests) {
     hasRetracted = true;
-    var _ = durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
+    durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
   }
 
   /** Returns a summary, or reads a new one if this session's retractions may have outdated it. */
@@ -462,7 +462,7 @@ public final class JobSession implements AutoCloseable {
    * a second or two.
    */
   public void retry() {
-    var _ = retry(List.of());
+    retry(List.of());
   }
 
   /**
@@ -504,7 +504,7 @@ public final class JobSession implements AutoCloseable {
     // The broker may take longer than the lead lasts.
     leadership.keep();
     queue.admin().delete();
-    var _ = durably(() -> leadership.send(LedgerRequest.Delete::new));
+    durably(() -> leadership.send(LedgerRequest.Delete::new));
     return true;
   }
 
@@ -550,12 +550,12 @@ public final class JobSession implements AutoCloseable {
 
   /** Replaces the note of one of the Job's streams in the ledger. */
   public void writeNote(String stream, String note) {
-    var _ = calls().streams(streams -> streams.writeNote(stream, note));
+    calls().streams(streams -> streams.writeNote(stream, note));
   }
 
   /** Notes that this process, which must lead the Job, collects its results. */
   public void announceCollecting(boolean hasOpenFiles) {
-    var _ = calls.streams(new CollectingRun(leadership.holder, hasOpenFiles)::storeIn);
+    calls.streams(new CollectingRun(leadership.holder, hasOpenFiles)::storeIn);
   }
 
   /** Tells those who watch the Job whether the broker blocks this process. It does not wait. */
@@ -599,7 +599,7 @@ public final class JobSession implements AutoCloseable {
   /** Durably lets the results so far, if there are any, count as made by this work. */
   public void acceptWork(Provenance.Work work) {
     if (summary().doneOfList() > 0 || !provenance().makers().isEmpty()) {
-      var _ = durably(() -> calls.streams(streams -> Provenance.accept(streams, work)));
+      durably(() -> calls.streams(streams -> Provenance.accept(streams, work)));
     }
   }
 

@@ -22,7 +22,7 @@ public record NumberedNotes(JobSession session, String prefix) {
 
   /** Removes the note with this index, if there is one. */
   public void remove(long index) {
-    var _ = session.calls().streams(it -> it.remove(name(index)));
+    session.calls().streams(it -> it.remove(name(index)));
   }
 
   /** Returns the indexes that have a note. */

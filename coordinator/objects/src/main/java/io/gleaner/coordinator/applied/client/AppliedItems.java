@@ -75,8 +75,7 @@ public record AppliedItems(Path folder, Notices notices) {
   /** Sorting now reports a bad weight to the user, and finds files from the user's folder. */
   private void sort(StartOrder order, StateFolder own, String uid, WorkQueueSpec spec) {
     try (ItemSource items = open(own.job(), uid, spec)) {
-      var _ =
-          new SortedItems(items, order, new JobFiles(own, uid)).sort(0, pause -> true, item -> {});
+      new SortedItems(items, order, new JobFiles(own, uid)).sort(0, pause -> true, item -> {});
     }
   }
 

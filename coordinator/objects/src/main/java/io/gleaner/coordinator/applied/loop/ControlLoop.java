@@ -72,7 +72,7 @@ final class ControlLoop {
     for (StoredObject job : jobs) {
       Owner owner = job.owner();
       if (owner != null && !uids.contains(owner.uid()) && job.deletion() == null) {
-        var _ = leader.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
+        leader.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
       }
     }
     for (WorkerRecord worker : workers) {
@@ -141,7 +141,7 @@ final class ControlLoop {
       if (orphan || job.deletion() == null) {
         StoredObject deleting = job.deleting(Deletion.Policy.FOREGROUND, now);
         // After a concurrent change the Job still has this owner, so the next round tries again.
-        var _ = leader.objects().replace(orphan ? job.orphaned() : deleting);
+        leader.objects().replace(orphan ? job.orphaned() : deleting);
       }
     }
     for (WorkerRecord worker : workers) {

@@ -97,9 +97,9 @@ public final class CoordinatorService {
   public void await(Duration wait) {
     try {
       if (loop == null || failing) {
-        var _ = new StopSignal().pause(wait);
+        new StopSignal().pause(wait);
       } else {
-        var _ = leader.objects().awaitChange(version, wait);
+        leader.objects().awaitChange(version, wait);
       }
     } catch (GleanerException e) {
       // The next round runs into the same error and reports it.

@@ -104,7 +104,7 @@ final class CronJobController {
       StoredObject job = Applier.instance(cronJob, create.name(), create.annotations(), now);
       // The name is derived from the scheduled time, so a second attempt finds it taken and does
       // nothing.
-      var _ = leader.objects().create(job);
+      leader.objects().create(job);
     } else {
       // Delete in the background: the control loop later stops the workers whose Job is gone.
       jobs.stream()

@@ -259,7 +259,7 @@ final class RecordedWorkerPool implements WorkerPool {
     for (WorkerRecord worker : cutOff) {
       if (worker.phase() == WorkerRecord.PodPhase.PENDING) {
         // The worker may be starting right now. stop() either prevents the start or terminates it.
-        var _ = leader.runner().stop(worker);
+        leader.runner().stop(worker);
       } else {
         leader.runner().kill(worker);
       }

@@ -155,7 +155,7 @@ final class RecordedWorkers {
       } else {
         // The Job's time to live has expired. Delete it in the foreground, as Kubernetes' TTL
         // controller does.
-        var _ = leader.objects().replace(job.deleting(Deletion.Policy.FOREGROUND, now));
+        leader.objects().replace(job.deleting(Deletion.Policy.FOREGROUND, now));
       }
     }
     decision.status().conditions().stream()

@@ -159,7 +159,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private JobSnapshot runToEnd(JobRun run, Owner owner) {
-    var _ = run.start(owner);
+    run.start(owner);
     current = run;
     try {
       return run.runToEnd(owner).job();
@@ -262,7 +262,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     public Results openResults(JobFiles files) {
       pool.answer(job, object.status());
       JobFiles prepared = files.prepare();
-      var _ = prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
+      prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
       return Results.open(prepared, prepared.results());
     }
 

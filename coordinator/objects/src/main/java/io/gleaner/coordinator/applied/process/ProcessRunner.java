@@ -184,7 +184,7 @@ public final class ProcessRunner implements ProgramRunner {
             Stream.concat(Stream.of(shell), shell.descendants())
                 .forEach(ProcessHandle::destroyForcibly));
     // This also kills the supervising shell, which has the same marker as the program.
-    var _ = LeftoverProcesses.killOnce(MARKER_VARIABLE, worker.uid());
+    LeftoverProcesses.killOnce(MARKER_VARIABLE, worker.uid());
   }
 
   @Override
@@ -239,7 +239,7 @@ public final class ProcessRunner implements ProgramRunner {
       Path draft = Files.writeString(file(worker, "claim.instead"), NO_PROCESS + "\n");
       Files.createLink(file(worker, "claim"), draft);
       try (DraftFile exit = DraftFile.beside(file(worker, "exit"))) {
-        var _ = exit.commit(TERMINATED + "\n");
+        exit.commit(TERMINATED + "\n");
       }
       return true;
     } catch (FileAlreadyExistsException e) {

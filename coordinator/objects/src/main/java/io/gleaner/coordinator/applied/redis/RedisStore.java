@@ -118,7 +118,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   @Override
   public void remove(ObjectKey key, String uid) {
     upgrade.beforeWriting();
-    var _ = run(Script.WRITE, hash(key.kind()), field(key), "remove", uid, "", "");
+    run(Script.WRITE, hash(key.kind()), field(key), "remove", uid, "", "");
     space.barrier();
   }
 
@@ -157,7 +157,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
 
   @Override
   public void stepDown(long token) {
-    var _ = run(Script.RESIGN, OBJECTS, token);
+    run(Script.RESIGN, OBJECTS, token);
   }
 
   @Override
@@ -189,7 +189,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   @Override
   public void keep(long token, ObjectKey key, String uid, List<Event> events) {
     String json = StoredJson.write(events);
-    var _ = run(Script.EVENTS, OBJECTS, token, field(key), uid, json);
+    run(Script.EVENTS, OBJECTS, token, field(key), uid, json);
   }
 
   @Override

@@ -46,7 +46,7 @@ class CoordinatorOutageTest {
 
   @Test
   void aStandbyCoordinatorReportsTheEndOfAnOutage() {
-    var _ = town.store.lead("another", WorkerStore.LEAD_TIME);
+    town.store.lead("another", WorkerStore.LEAD_TIME);
     tick();
     down = false;
     tick();
@@ -55,7 +55,7 @@ class CoordinatorOutageTest {
   }
 
   private void tick() {
-    var _ = service.tick();
+    service.tick();
   }
 
   private WorkerStore unreliableStore() {

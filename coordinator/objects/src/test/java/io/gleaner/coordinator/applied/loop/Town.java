@@ -106,7 +106,7 @@ final class Town {
 
   /** Runs one round of the coordinator. */
   void tick() {
-    var _ = service.tick();
+    service.tick();
   }
 
   void stepDown() {

@@ -161,12 +161,11 @@ class WorkQueueSchedulerTest {
 
   @Test
   void anotherJobOfTheNameIsNotTouched() {
-    var _ =
-        town.ledger
-            .connect()
-            .send(new LedgerRequest.Open("somebody's", Specs.of("other")))
-            .toCompletableFuture()
-            .join();
+    town.ledger
+        .connect()
+        .send(new LedgerRequest.Open("somebody's", Specs.of("other")))
+        .toCompletableFuture()
+        .join();
     apply("");
 
     until(() -> stored().status().toString().contains("A job named q already exists"));

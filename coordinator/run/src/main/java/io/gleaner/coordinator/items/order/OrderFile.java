@@ -78,7 +78,7 @@ public final class OrderFile implements ItemCursor {
           OwnPath.createTempFile("gleaner-order").openAndDelete(AppendChannel::new);
       try {
         OwnPath scratch = OwnPath.createTempFile("gleaner-sorting");
-        var _ = sortInto(file, scratch, list, new Weigher(order, 0), pause -> true);
+        sortInto(file, scratch, list, new Weigher(order, 0), pause -> true);
         return new OrderFile(file.path(), file.channel());
       } catch (IOException | RuntimeException e) {
         file.close();

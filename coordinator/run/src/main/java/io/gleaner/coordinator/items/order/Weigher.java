@@ -42,9 +42,7 @@ public final class Weigher {
       return item -> {};
     }
     Weigher weigher = new Weigher(order.get(), 0);
-    return item -> {
-      var _ = weigher.weigh(item, pause -> true);
-    };
+    return item -> weigher.weigh(item, pause -> true);
   }
 
   /** Returns an item's weight, or throws a configuration error that names the item. */

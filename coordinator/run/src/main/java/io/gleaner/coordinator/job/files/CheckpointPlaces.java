@@ -82,17 +82,16 @@ public final class CheckpointPlaces {
       CheckpointFolder list = place.ofList(files.uid());
       Set<Long> saved = new HashSet<>(list.items());
       if (!saved.isEmpty()) {
-        var _ =
-            log.read(
-                log.earlier().bytes(),
-                entry -> {
-                  long index = log.numbering().toLedger(entry.outcome().index());
-                  if (entry.outcome().done() && saved.remove(index)) {
-                    list.remove(index);
-                  } else if (saved.contains(index)) {
-                    label(list, new WorkItem(index, entry.outcome().item()));
-                  }
-                });
+        log.read(
+            log.earlier().bytes(),
+            entry -> {
+              long index = log.numbering().toLedger(entry.outcome().index());
+              if (entry.outcome().done() && saved.remove(index)) {
+                list.remove(index);
+              } else if (saved.contains(index)) {
+                label(list, new WorkItem(index, entry.outcome().item()));
+              }
+            });
         labelInterrupted(list, saved, files.logs());
       }
     }

@@ -126,7 +126,7 @@ public record FolderUpgrade(StateFolder folder, String uid) {
             frame != null && (frame.kind() == ITEM || frame.kind() == END);
             frame = old.next()) {
           input.item = frame.kind() == END ? null : new WorkItem(index++, rest(frame.body()));
-          var _ = recording.next();
+          recording.next();
         }
         spool.sync();
         draft.commitDurably();

@@ -133,7 +133,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
       return (event, stopToken) -> {
         try {
           Process process = shell.start();
-          var _ = Background.run("on-end", () -> write(event, process), failure -> {});
+          Background.run("on-end", () -> write(event, process), failure -> {});
           while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
             if (!stopToken.pause(Duration.ZERO)) {
               process.descendants().forEach(ProcessHandle::destroy);

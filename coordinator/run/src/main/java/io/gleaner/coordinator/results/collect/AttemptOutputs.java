@@ -102,7 +102,7 @@ final class AttemptOutputs {
       collect.run();
     }
     for (String name : over) {
-      var _ = session.calls().streams(streams -> streams.remove(name));
+      session.calls().streams(streams -> streams.remove(name));
       delete(folder.file(name));
     }
   }

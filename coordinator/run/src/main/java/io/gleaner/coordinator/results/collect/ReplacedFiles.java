@@ -119,7 +119,7 @@ final class ReplacedFiles {
       if (unchanged.isPresent()) {
         unchanged.get().delete();
       } else if (Files.exists(kept.original, NOFOLLOW_LINKS)) {
-        var _ = new Copies(kept.original).moveAsideVisibly();
+        new Copies(kept.original).moveAsideVisibly();
       }
       OwnPath.renameToFreeName(kept.copy(), kept.original);
       OwnPath.deleteIfEmptyFolder(kept.folder());

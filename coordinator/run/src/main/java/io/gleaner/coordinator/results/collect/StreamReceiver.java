@@ -85,7 +85,7 @@ final class StreamReceiver {
     String name = stream.name();
     Path path = folder.file(name);
     try {
-      var _ = DiskSpace.insist(path, () -> folder.create(LargeOutput.KIND));
+      DiskSpace.insist(path, () -> folder.create(LargeOutput.KIND));
       try (BulkFile file = new BulkFile(path, stopped)) {
         long at = stream.start();
         while (at < stream.end()) {
@@ -94,7 +94,7 @@ final class StreamReceiver {
           if (slice.offset() > file.channel().size()) {
             // A collector on another machine has the beginning. Without its stream, the worker
             // sends everything again.
-            var _ = calls.streams(streams -> streams.remove(name));
+            calls.streams(streams -> streams.remove(name));
             return;
           }
           if (slice.bytes().size() == 0) {
@@ -106,7 +106,7 @@ final class StreamReceiver {
         }
         file.sync();
         long synced = Math.min(at, file.channel().size());
-        var _ = calls.streams(streams -> streams.drop(name, synced));
+        calls.streams(streams -> streams.drop(name, synced));
       }
     } catch (InterruptedIOException e) {
       // The run stopped while the disk was full. The pieces stay for the next collector.

@@ -82,7 +82,7 @@ public final class JobLog implements ResultSink {
       lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
     }
     outcomes.run();
-    var _ = isThere(NOTHING);
+    isThere(NOTHING);
   }
 
   /**

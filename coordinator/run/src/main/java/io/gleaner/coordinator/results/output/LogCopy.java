@@ -36,17 +36,16 @@ public final class LogCopy implements Destination {
 
   @Override
   public void update() {
-    var _ =
-        log.read(
-            offset,
-            entry -> {
-              if (wanted.test(entry)) {
-                sink.accept(entry.outcome());
-              }
-              // The offset advances with each entry, so that a retry after a failed write repeats
-              // nothing.
-              offset = entry.end();
-            });
+    log.read(
+        offset,
+        entry -> {
+          if (wanted.test(entry)) {
+            sink.accept(entry.outcome());
+          }
+          // The offset advances with each entry, so that a retry after a failed write repeats
+          // nothing.
+          offset = entry.end();
+        });
     sink.sync();
   }
 

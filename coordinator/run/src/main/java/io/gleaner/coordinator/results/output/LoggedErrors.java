@@ -126,13 +126,12 @@ final class LoggedErrors implements AutoCloseable {
         return;
       }
       try {
-        var _ =
-            DiskSpace.insist(
-                file,
-                () -> {
-                  Files.createDirectories(scratch.path());
-                  return Files.write(file, bytes.array(), CREATE, APPEND);
-                });
+        DiskSpace.insist(
+            file,
+            () -> {
+              Files.createDirectories(scratch.path());
+              return Files.write(file, bytes.array(), CREATE, APPEND);
+            });
       } catch (IOException e) {
         throw FileErrors.writing(file, e);
       }

@@ -222,16 +222,15 @@ public final class OutputPlace implements AutoCloseable {
   public long countShown(ResultLog log) {
     AtomicLong count = new AtomicLong();
     if (!shown.equals(Shown.NOTHING) || !carried.isEmpty()) {
-      var _ =
-          log.read(
-              log.earlier().listedFrom(),
-              entry -> {
-                long index = entry.outcome().index();
-                if (log.isNewest(entry)
-                    && (shown.covers(entry.offset(), index) || hadBeforeRewriting(index))) {
-                  count.incrementAndGet();
-                }
-              });
+      log.read(
+          log.earlier().listedFrom(),
+          entry -> {
+            long index = entry.outcome().index();
+            if (log.isNewest(entry)
+                && (shown.covers(entry.offset(), index) || hadBeforeRewriting(index))) {
+              count.incrementAndGet();
+            }
+          });
     }
     return count.get();
   }
@@ -353,13 +352,13 @@ public final class OutputPlace implements AutoCloseable {
     ByteBuffer out = ByteBuffer.allocate(NOTE_BYTES);
     out.putLong(has.all()).putLong(has.next()).putLong(has.seen());
     out.putLong(length).putLong(tail).putLong(writing ? 1 : 0);
-    var _ = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
+    DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
   }
 
   /** Returns the checksum of the bytes just before an offset. */
   static long tail(FileChannel place, long length) throws IOException {
     ByteBuffer tail = ByteBuffer.allocate((int) Math.min(length, TAIL_BYTES));
-    var _ = place.read(tail, length - tail.capacity());
+    place.read(tail, length - tail.capacity());
     CRC32C checksum = new CRC32C();
     checksum.update(tail.flip());
     return checksum.getValue();

@@ -127,7 +127,7 @@ public final class PlacedFiles {
     try (FileChannel channel = FileChannel.open(file)) {
       LineReader reader = new LineReader(file, channel, offsets.get(row));
       // The last line has no line break.
-      var _ = reader.next();
+      reader.next();
       return Optional.ofNullable(PlacementLine.parse(reader.line())).map(this::toPlacement);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
@@ -171,10 +171,9 @@ public final class PlacedFiles {
     PlacementLine line = toLine(placement);
     byte[] bytes = line.bytes();
     try {
-      var _ =
-          DiskSpace.insist(
-              file,
-              () -> Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+      DiskSpace.insist(
+          file,
+          () -> Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
       if (indexed) {
         index(line, Files.size(file) - bytes.length + 1);
       }

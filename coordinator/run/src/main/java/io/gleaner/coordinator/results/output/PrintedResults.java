@@ -137,7 +137,7 @@ public final class PrintedResults implements Destination {
     shown = new Shown(shown.all(), shown.next(), Math.max(shown.seen(), entry.end()));
     if (log.isNewest(entry)) {
       if (index > shown.next()) {
-        var _ = held.put(index, covered ? SHOWN : entry.offset());
+        held.put(index, covered ? SHOWN : entry.offset());
         cache.offer(entry);
       } else {
         shown = new Shown(shown.all(), Math.max(shown.next(), index + 1), shown.seen());

@@ -48,8 +48,8 @@ public record ResultBackups(Notices notices) {
     Copies copies = new Copies(table);
     if (!differOnlyInTimes(table, next)
         && !(Files.isRegularFile(copies.first()) && differOnlyInTimes(table, copies.first()))) {
-      var _ = copies.freeFirstName();
-      var _ = copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
+      copies.freeFirstName();
+      copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
       tellSize(copies);
     }
   }

@@ -163,9 +163,7 @@ final class ResultFolder implements ResultSink {
   private static OwnPath mark(Path folder) throws IOException {
     Path marker = Files.createDirectories(folder).resolve(MARKER);
     if (!Files.exists(marker)) {
-      var _ =
-          DiskSpace.insist(
-              marker, () -> Files.write(marker, new byte[0], StandardOpenOption.CREATE));
+      DiskSpace.insist(marker, () -> Files.write(marker, new byte[0], StandardOpenOption.CREATE));
     }
     // The dot leads through a link to the folder.
     return OwnPath.ifMarked(folder.resolve("."), MARKER)
@@ -207,7 +205,7 @@ final class ResultFolder implements ResultSink {
     }
     Path item = folder.resolve(Long.toString(index + 1));
     try {
-      var _ = DiskSpace.insist(item, () -> write(item, result));
+      DiskSpace.insist(item, () -> write(item, result));
     } catch (IOException e) {
       throw FileErrors.writing(item, e);
     }
@@ -235,7 +233,7 @@ final class ResultFolder implements ResultSink {
     Path marker = folder.resolve(MARKER);
     try {
       if (synced != next) {
-        var _ = DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
+        DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
         synced = next;
       }
     } catch (IOException e) {

@@ -344,18 +344,17 @@ public final class ResultTable {
     ItemOffsets rows = new ItemOffsets();
     Cells items = new Cells("item", false);
     Cells outputs = new Cells("output", true);
-    var _ =
-        log.read(
-            0,
-            entry -> {
-              if (log.isNewest(entry)) {
-                items.see(entry.outcome().item(), true);
-                // A path does not keep other outputs from being split into columns.
-                boolean large = entry.outcome().large().isThere();
-                outputs.see(output(entry.outcome()), entry.outcome().done() && !large);
-                var _ = rows.put(entry.outcome().index(), entry.offset());
-              }
-            });
+    log.read(
+        0,
+        entry -> {
+          if (log.isNewest(entry)) {
+            items.see(entry.outcome().item(), true);
+            // A path does not keep other outputs from being split into columns.
+            boolean large = entry.outcome().large().isThere();
+            outputs.see(output(entry.outcome()), entry.outcome().done() && !large);
+            rows.put(entry.outcome().index(), entry.offset());
+          }
+        });
     Set<String> taken = new HashSet<>(FIRST);
     items.claimName(taken);
     outputs.claimName(taken);

@@ -18,7 +18,7 @@ public final class TableDestination implements Destination {
   @Override
   public void open(boolean whole) {
     // This finds the lines that are damaged within, before the results are checked.
-    var _ = results.log().read(0, entry -> {});
+    results.log().read(0, entry -> {});
     if (whole) {
       table.announceReplacement(results.log());
     }

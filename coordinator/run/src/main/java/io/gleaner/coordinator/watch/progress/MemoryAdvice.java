@@ -25,10 +25,8 @@ public final class MemoryAdvice {
       return Optional.empty();
     }
     UsageHistory history = new UsageHistory(names);
-    var _ =
-        log.read(
-            log.earlier().bytes(),
-            entry -> history.accept(log.numbering().toLedger(entry.outcome())));
+    log.read(
+        log.earlier().bytes(), entry -> history.accept(log.numbering().toLedger(entry.outcome())));
     return of(history, given);
   }
 

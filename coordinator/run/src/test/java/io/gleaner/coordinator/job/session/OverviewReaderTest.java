@@ -90,10 +90,8 @@ class OverviewReaderTest {
 
       assertThatThrownBy(() -> failures.retry(new OfCause(0, "another heading"), _ -> "retried"))
           .hasMessageContaining("nothing was retried");
-      var _ =
-          failures.retry(
-              new OfCause(0, "exited with 2: disk full"),
-              indexes -> session.retry(indexes).toString());
+      failures.retry(
+          new OfCause(0, "exited with 2: disk full"), indexes -> session.retry(indexes).toString());
       assertThat(watch.lookAtAll().failed().causes()).extracting(Cause::first).containsExactly(1L);
     }
   }
@@ -103,7 +101,7 @@ class OverviewReaderTest {
     try (JobSession session = stage.open("here");
         LedgerCalls worker = stage.connect()) {
       stage.filler(session, MemoryServers.input(20)).fill(true);
-      var _ = watch(session, worker);
+      watch(session, worker);
       JobSpeed speed = new JobSpeed();
       OptionalDouble perSecond = OptionalDouble.empty();
       for (int second = 0, next = 0; second < 430; second++) {

@@ -152,7 +152,7 @@ class LargeResultsTest {
     Path mine = Files.writeString(outputs.resolve("2024.01.csv"), "mine");
 
     if (keepsCopy) {
-      var _ = new ResultBackups(Notices.NONE).keepReplacedLines(lines, "next");
+      new ResultBackups(Notices.NONE).keepReplacedLines(lines, "next");
       assertThat(folder.resolve(".out.jsonl.replaced.files").resolve(large.getFileName())).exists();
     }
     try (Results results = Results.open(files, files.results())) {
@@ -255,7 +255,7 @@ class LargeResultsTest {
 
   private LargeOutput write(Grant grant, String output) throws IOException {
     String name = new AttemptId(grant.index(), grant.token()).name(LargeOutput.KIND, "stdout");
-    var _ = files.attempts().create(LargeOutput.KIND);
+    files.attempts().create(LargeOutput.KIND);
     Files.writeString(files.attempts().file(name), output);
     return new LargeOutput(name, output.length());
   }

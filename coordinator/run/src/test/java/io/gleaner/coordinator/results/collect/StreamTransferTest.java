@@ -69,7 +69,7 @@ class StreamTransferTest {
                 disk[0] = newDisk();
               }
               if (step % every == 0) {
-                var _ = new StreamReceiver(calls, disk[0]).receive(() -> false);
+                new StreamReceiver(calls, disk[0]).receive(() -> false);
               }
             });
 
@@ -92,7 +92,7 @@ class StreamTransferTest {
         step -> {
           long end = streams.drop(STREAM, 0).toCompletableFuture().join().end();
           if (end == lastEnd[0]) {
-            var _ = new StreamReceiver(calls, disk).receive(() -> false);
+            new StreamReceiver(calls, disk).receive(() -> false);
           }
           lastEnd[0] = end;
         });

@@ -88,7 +88,7 @@ final class KillableConnector implements ServerConnector {
   }
 
   private static void stepDown(Ledger ledger, long token) {
-    var _ = ledger.send(new LedgerRequest.StepDown(token)).toCompletableFuture().join();
+    ledger.send(new LedgerRequest.StepDown(token)).toCompletableFuture().join();
   }
 
   @Override

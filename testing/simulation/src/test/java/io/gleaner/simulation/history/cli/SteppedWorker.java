@@ -29,7 +29,7 @@ record SteppedWorker(MemoryLedgerServer server, MemoryQueue queue, Setup setup, 
     List<Integer> ended = new ArrayList<>();
     try (MemoryLedger ledger = server.connect()) {
       JobSnapshot job = ledger.summary().orElseThrow();
-      var _ = send(ledger, new LedgerRequest.Open(job.uid(), job.spec()));
+      send(ledger, new LedgerRequest.Open(job.uid(), job.spec()));
       Waiting.until(
           "the worker has ended " + count + " items",
           () -> {
@@ -62,7 +62,7 @@ record SteppedWorker(MemoryLedgerServer server, MemoryQueue queue, Setup setup, 
             message.body(),
             outcome(item, failing.contains(item)),
             0);
-    var _ = exchange(ledger, List.of(commit), List.of());
+    exchange(ledger, List.of(commit), List.of());
     ended.add(item);
     return true;
   }

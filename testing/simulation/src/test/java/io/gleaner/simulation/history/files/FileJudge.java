@@ -190,7 +190,7 @@ public final class FileJudge {
       deletions.merge(delete.job(), 1, Integer::sum);
       uncollected.remove(delete.job());
     } else if (step instanceof FileHistory.Collect collect) {
-      var _ = note(driver.collect(collect.job()));
+      note(driver.collect(collect.job()));
     } else {
       User.age(site.cache());
       driver.useCache();

@@ -75,7 +75,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
       planned = rerun.isPlanned();
       run.adopt(
           this, job, caller.env(), WorkSources.of(job, caller.env()), /* newCommand= */ false);
-      var _ = run.start(this);
+      run.start(this);
       try {
         JobSnapshot end = run.runToEnd(this).job();
         if (!end.ended()) {

@@ -72,7 +72,7 @@ final class ScriptWorker implements WorkerPool {
             (attempt, line) -> {},
             /* onlyOldCalls= */ false);
     handler.joined(job.uid());
-    var _ = send(new LedgerRequest.Open(job.uid(), summary().spec()));
+    send(new LedgerRequest.Open(job.uid(), summary().spec()));
   }
 
   /** Works for a while even if the queue is empty, because the run's next tick is far away. */
@@ -107,29 +107,28 @@ final class ScriptWorker implements WorkerPool {
       servers.points().itemsBegin();
       if (servers.points().isKilledAt("the commit of item " + item.index())) {
         // The attempt's files stay, as they do when a worker is killed.
-        var _ = send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
+        send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
         return false;
       }
       Commit commit = new Commit(grant, granted.attempt(), item.body(), outcome, 0);
-      var _ = exchange(List.of(commit), List.of());
-      var _ = servers.points().isKilledAt("the collection of item " + item.index());
+      exchange(List.of(commit), List.of());
+      servers.points().isKilledAt("the collection of item " + item.index());
       return true;
     }
   }
 
   private AttemptOutcome attempt(WorkItem item, ClaimOutcome.Granted granted) {
     CompletableFuture<AttemptOutcome> ended = new CompletableFuture<>();
-    var _ =
-        handler.start(
-            new Assignment(
-                job.name().value(),
-                item.index(),
-                granted.attempt(),
-                granted.token(),
-                1,
-                item.body(),
-                List::of),
-            ended::complete);
+    handler.start(
+        new Assignment(
+            job.name().value(),
+            item.index(),
+            granted.attempt(),
+            granted.token(),
+            1,
+            item.body(),
+            List::of),
+        ended::complete);
     if (gate.awaitPause(ended::isDone)) {
       meanwhile.run();
       try {

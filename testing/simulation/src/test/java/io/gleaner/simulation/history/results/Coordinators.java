@@ -85,7 +85,7 @@ final class Coordinators {
   }
 
   private void judgeRefusal(Shell.Started update) throws IOException {
-    var _ = shell.await(update);
+    shell.await(update);
     Oracle.require(
         !items.done.isEmpty() && places.mayReaderLack(update.visible()),
         "an update is refused although every result is within reach");
@@ -109,7 +109,7 @@ final class Coordinators {
   /** Ends the coordinator, if there is one. */
   void kill(boolean abruptly) throws IOException {
     if (live != null) {
-      var _ = ended(shell.kill(live, abruptly));
+      ended(shell.kill(live, abruptly));
     }
   }
 

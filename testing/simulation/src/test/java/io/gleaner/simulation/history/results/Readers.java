@@ -68,7 +68,7 @@ record Readers(String job, Shell shell, Oracle oracle, Places places, Path folde
 
   /** Stops a reader that follows an unfinished Job. */
   void stop(Reader reader) {
-    var _ = shell.kill(reader.started(), /* abruptly= */ false);
+    shell.kill(reader.started(), /* abruptly= */ false);
     places.readerRan(reader.started().state(), places.mayReaderCollect());
   }
 }

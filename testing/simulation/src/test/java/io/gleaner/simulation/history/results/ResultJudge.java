@@ -125,7 +125,7 @@ public final class ResultJudge {
   private void follow(int count) throws IOException {
     Readers.Reader reader =
         readers.start(anyMachine(), anyOf(List.of(Destination.values())), /* follows= */ true);
-    var _ = reader.started().command().catchUp();
+    reader.started().command().catchUp();
     work(count);
     if (items.unfinished() == 0) {
       readers.judge(reader);

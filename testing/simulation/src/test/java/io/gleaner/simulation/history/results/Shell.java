@@ -86,7 +86,7 @@ final class Shell implements AutoCloseable {
   @Override
   public void close() {
     for (Started started : List.copyOf(running)) {
-      var _ = kill(started, /* abruptly= */ true);
+      kill(started, /* abruptly= */ true);
     }
   }
 }

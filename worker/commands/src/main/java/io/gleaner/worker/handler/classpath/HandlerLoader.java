@@ -53,7 +53,7 @@ final class HandlerLoader extends URLClassLoader {
 
   /** Removes the property that names Gleaner's provider, which a handler's SLF4J would obey. */
   private static boolean releaseLoggingProvider() {
-    var _ = LoggerFactory.getILoggerFactory();
+    LoggerFactory.getILoggerFactory();
     return System.getProperties().remove("slf4j.provider", "io.gleaner.process.ProgramLogging");
   }
 

@@ -124,7 +124,7 @@ final class IdlePrograms implements AutoCloseable {
     long deadline = System.nanoTime() + grace.toNanos();
     for (StreamChild child : children) {
       child.awaitEnd(deadline);
-      var _ = child.end();
+      child.end();
     }
   }
 

@@ -159,7 +159,7 @@ public final class ItemStderr {
     ByteBuffer bytes = ByteBuffer.wrap(line, 0, length);
     CharsetDecoder decoder =
         StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
-    var _ = decoder.decode(bytes, CharBuffer.allocate(length), false);
+    decoder.decode(bytes, CharBuffer.allocate(length), false);
     return bytes.position();
   }
 

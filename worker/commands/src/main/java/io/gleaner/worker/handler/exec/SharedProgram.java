@@ -69,7 +69,7 @@ final class SharedProgram {
 
   /** Starts the threads. The first call learns of the process's end, however soon that comes. */
   void start(SharedCall first) {
-    var _ = add(first);
+    add(first);
     Pipes input = child.program.pipes.moveWriteEnd(STDIN);
     try {
       DaemonThreads.start("python-requests", () -> write(input));

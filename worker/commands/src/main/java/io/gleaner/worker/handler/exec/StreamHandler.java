@@ -140,7 +140,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   public void takeBack(int slot) {
     if (isAhead(slot)) {
-      var _ = Objects.requireNonNull(idle.take(slot)).end();
+      Objects.requireNonNull(idle.take(slot)).end();
     }
   }
 
@@ -267,7 +267,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
             "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.",
             command.name());
       }
-      var _ = existing.end();
+      existing.end();
       return null;
     }
     if (assignment.outOfMemory() > 0

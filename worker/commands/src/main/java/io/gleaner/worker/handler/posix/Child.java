@@ -171,7 +171,7 @@ public final class Child implements SignalTarget {
     if (enclosure != null) {
       return false;
     }
-    var _ = reap();
+    reap();
     gone = gone || !groupExists() || reapIfAllEnded();
     return !gone;
   }

@@ -120,7 +120,7 @@ final class GuardProcess {
   /** Waits until the guard has exited, and kills any of its timers that remain. Call only once. */
   void awaitEnd() {
     child.awaitEnd();
-    var _ = child.finish(() -> {});
+    child.finish(() -> {});
   }
 
   private void write(int pipe, String line) {

@@ -78,7 +78,7 @@ public final class OptimizingCompiler {
       for (Path descriptor : descriptors) {
         int number = Integer.parseInt(descriptor.getFileName().toString());
         if (number > 2 && isSocket(descriptor)) {
-          var _ = Libc.Linux.fcntl(number, F_SETFD, FD_CLOEXEC);
+          Libc.Linux.fcntl(number, F_SETFD, FD_CLOEXEC);
         }
       }
     }
@@ -100,7 +100,7 @@ public final class OptimizingCompiler {
       for (int i = 0; i < texts.size(); i++) {
         argv.setPointer((long) i * Native.POINTER_SIZE, texts.get(i));
       }
-      var _ = Libc.Linux.execv(path, argv);
+      Libc.Linux.execv(path, argv);
     } finally {
       Reference.reachabilityFence(texts);
     }

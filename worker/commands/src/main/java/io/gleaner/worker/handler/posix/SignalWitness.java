@@ -91,7 +91,7 @@ public final class SignalWitness implements OutsideSignals, AutoCloseable {
   @Override
   public void awaitAfterFailure(int exitCode) {
     if (!signalled.isDone() && (exitCode == ExitCode.TERMINATED.code() || isDying())) {
-      var _ = awaitSignal(MAX_WAIT_MILLIS);
+      awaitSignal(MAX_WAIT_MILLIS);
     }
   }
 
@@ -125,6 +125,6 @@ public final class SignalWitness implements OutsideSignals, AutoCloseable {
   @Override
   public void close() {
     process.signalGroup(Child.KILL);
-    var _ = signalled.join();
+    signalled.join();
   }
 }

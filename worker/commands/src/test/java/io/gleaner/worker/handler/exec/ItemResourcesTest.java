@@ -309,7 +309,7 @@ class ItemResourcesTest {
   private CompletableFuture<AttemptOutcome> start(
       Handler handler, String item, int slot, int outOfMemory) {
     CompletableFuture<AttemptOutcome> outcome = new CompletableFuture<>();
-    var _ = handler.start(assignment(item, slot, outOfMemory), outcome::complete);
+    handler.start(assignment(item, slot, outOfMemory), outcome::complete);
     return outcome;
   }
 

@@ -128,7 +128,7 @@ class StoppedAttemptTest {
   void aSuccessAfterAnotherProgramsSignalIsDiscarded(Program program) throws IOException {
     Handler handler = open(program);
     handler.heed(ranMillis -> true);
-    var _ = start(handler);
+    start(handler);
 
     Files.createFile(folder.resolve("go"));
 
@@ -225,7 +225,7 @@ class StoppedAttemptTest {
     StderrSink blocking =
         (assignment, line) -> {
           pid.complete(line);
-          var _ = resume.join();
+          resume.join();
         };
     RunningAttempt attempt = start(command("echo $$ >&2; work \"$1\"; echo whole", null, blocking));
     long process = Long.parseLong(pid.join());
@@ -270,7 +270,7 @@ class StoppedAttemptTest {
   /** Takes what has been sent, as a collector does, and returns whether the attempt has ended. */
   private boolean collect() {
     for (ByteStreams.State stream : streams.list("", "", 10).toCompletableFuture().join()) {
-      var _ = streams.drop(stream.name(), stream.end());
+      streams.drop(stream.name(), stream.end());
     }
     return outcome.isDone();
   }

@@ -85,10 +85,9 @@ class UnfinishedFilesTest {
             Outputs.inline(1000));
     files.joined("uid");
     try (Commands commands = Commands.writing(files, "sh", "-c", script)) {
-      var _ =
-          commands
-              .handler()
-              .writing(new WrittenFiles(HandlerSettings.DEFAULT, List.of(Bytes.utf8(script))));
+      commands
+          .handler()
+          .writing(new WrittenFiles(HandlerSettings.DEFAULT, List.of(Bytes.utf8(script))));
       return commands.run(folder + "/a");
     }
   }

@@ -244,7 +244,7 @@ class WithdrawalTest {
   private CompletableFuture<AttemptOutcome> start(
       int index, String item, Supplier<List<Assignment>> ahead) {
     CompletableFuture<AttemptOutcome> ending = new CompletableFuture<>();
-    var _ = handler.start(assignment(index, item, ahead), ending::complete);
+    handler.start(assignment(index, item, ahead), ending::complete);
     return ending;
   }
 

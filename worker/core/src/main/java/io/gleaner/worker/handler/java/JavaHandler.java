@@ -146,7 +146,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     WorkHandler adapted = forSubmitted.apply(job);
     ofSubmittedJob =
         (context, item) -> {
-          var _ = adapted.handle(context, item);
+          adapted.handle(context, item);
           return Bytes.EMPTY;
         };
   }
@@ -249,7 +249,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   private void closeTimer() {
     if (ownsTimer) {
-      var _ = timer.shutdownNow();
+      timer.shutdownNow();
     }
   }
 

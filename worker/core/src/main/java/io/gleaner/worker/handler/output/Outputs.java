@@ -216,7 +216,7 @@ public final class Outputs {
   BulkFile createFile(String stream, BooleanSupplier stopped) throws IOException {
     AttemptFolder folder = streams.folder();
     if (folder != null) {
-      var _ = DiskSpace.insistUntil(stopped, folder.path(), () -> folder.create(LargeOutput.KIND));
+      DiskSpace.insistUntil(stopped, folder.path(), () -> folder.create(LargeOutput.KIND));
       return new BulkFile(folder.file(stream), stopped);
     }
     return DiskSpace.insistUntil(

@@ -82,7 +82,7 @@ class OutputsTest {
   @Test
   void aResultWaitsWhileTooManyAreUncommitted() throws InterruptedException {
     Outputs outputs = local(SizeLimits.UNLIMITED);
-    var _ = deliver(outputs, random(INLINE));
+    deliver(outputs, random(INLINE));
     CompletableFuture<AttemptOutcome> second = new CompletableFuture<>();
     Thread slot = new Thread(() -> second.complete(deliver(outputs, random(INLINE))));
 

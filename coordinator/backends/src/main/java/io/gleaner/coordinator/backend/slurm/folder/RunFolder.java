@@ -170,12 +170,12 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
 
   /** Tells the allocations to wait for the run's batch job, at most until this time. */
   public void announceHandover(String slurmJob, Instant until) {
-    var _ = overwrite(HANDOVER, (slurmJob + " " + until.getEpochSecond() + "\n").getBytes(UTF_8));
+    overwrite(HANDOVER, (slurmJob + " " + until.getEpochSecond() + "\n").getBytes(UTF_8));
   }
 
   /** Tells the allocations that their run is there, and stays. */
   public void endHandover() {
-    var _ = overwrite(HANDOVER, new byte[0]);
+    overwrite(HANDOVER, new byte[0]);
   }
 
   /** Writes the command for each item, and returns its file, or null for a Java handler. */
@@ -193,12 +193,11 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     // NFS remembers for a while that a file is missing, so those that nodes write are created here.
     Stream.of(".status", ".message", ".log", ".job", TIMES)
         .forEach(suffix -> files.write(worker + suffix, ""));
-    var _ =
-        writeWords(
-            worker + ".command",
-            Stream.concat(Stream.of(workingFolder.toString()), command.stream())
-                .map(Bytes::utf8)
-                .toList());
+    writeWords(
+        worker + ".command",
+        Stream.concat(Stream.of(workingFolder.toString()), command.stream())
+            .map(Bytes::utf8)
+            .toList());
     files.write(worker + REQUEST, request.text());
   }
 
@@ -207,7 +206,7 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     if (!variables.isEmpty()) {
       List<Bytes> words = new ArrayList<>();
       variables.forEach((name, value) -> words.add(Bytes.utf8(name + "=" + value)));
-      var _ = writeWords(worker + ".variables", words);
+      writeWords(worker + ".variables", words);
     }
   }
 
@@ -239,7 +238,7 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
 
   /** Notes the times of a worker's Slurm job. A change makes the worker ask for its new end. */
   public void writeTimes(String worker, SlurmJob.Times times) {
-    var _ = overwrite(worker + TIMES, times.text().getBytes(UTF_8));
+    overwrite(worker + TIMES, times.text().getBytes(UTF_8));
   }
 
   /**

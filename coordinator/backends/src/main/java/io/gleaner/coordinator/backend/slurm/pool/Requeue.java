@@ -162,7 +162,7 @@ public final class Requeue {
       if (decided && NOT_CANCELLED.matcher(show(slurm, id)).find()) {
         notices.remark(
             "requeuing Slurm job %s, which resumes this Job when it starts again.".formatted(id));
-        var _ = slurm.ask(List.of("scontrol", "requeue", id));
+        slurm.ask(List.of("scontrol", "requeue", id));
       }
     } catch (GleanerException e) {
       notices.say(

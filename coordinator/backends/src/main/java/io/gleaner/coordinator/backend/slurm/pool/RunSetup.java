@@ -125,7 +125,7 @@ public final class RunSetup {
       allocation.adopted = true;
       if (allocation.log.hasUnread()) {
         listener.line("", "Slurm job %s wrote this while it had no run:".formatted(allocation.id));
-        var _ = allocation.log.read();
+        allocation.log.read();
       }
       allocation.report = folder.report(id);
       if (allocation.isPending() && request.get().optionsHash() != optionsHash) {

@@ -268,7 +268,7 @@ public final class SlurmPool implements WorkerPool {
                 .formatted(allocation.describe(), slots, slots == 1 ? "" : "s"));
       }
     }
-    var _ = allocation.log.read();
+    allocation.log.read();
     ends.checkConnection(allocation, now).ifPresent(this::fail);
     Optional<AllocationEnd> end = AllocationEnd.reported(report, allocation.registered);
     if (end.isPresent()) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.backend.slurm.plan.AllocationPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
-import io.gleaner.coordinator.batch.SlurmCommands;
 import io.gleaner.coordinator.batch.SlurmJob;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSnapshot;
@@ -105,11 +104,11 @@ class ChangingJobsTest extends PoolFixture {
     pass(45);
     assertThat(handover).content().startsWith("7 ");
 
-    SlurmCommands unused = ownJobEndingIn(3_600);
+    ownJobEndingIn(3_600);
     pass(60);
     assertThat(handover).isEmptyFile();
 
-    unused = ownJobEndingIn(60);
+    ownJobEndingIn(60);
     assertPaused(60, "is up");
     pool.close();
     assertThat(handover).isNotEmptyFile();

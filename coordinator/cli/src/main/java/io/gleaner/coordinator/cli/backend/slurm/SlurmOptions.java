@@ -115,7 +115,7 @@ public final class SlurmOptions implements BackendOptions {
   @Override
   public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
     work.checkWords();
-    var _ = settings();
+    settings();
     CommonOptions.require(
         parallelism.isExplicit() || !parallelism.isGiven(),
         "On Slurm, -j cannot depend on the processors of this machine: give a number.");

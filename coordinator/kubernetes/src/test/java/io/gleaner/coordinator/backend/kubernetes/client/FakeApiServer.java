@@ -215,7 +215,7 @@ public final class FakeApiServer implements AutoCloseable {
   private Answer answer(String request, String body, boolean dry) {
     if (request.equals(busy) && busyTimes-- > 0) {
       if (doneAnyway) {
-        var _ = carryOut(request, body, dry);
+        carryOut(request, body, dry);
       }
       return failure;
     }

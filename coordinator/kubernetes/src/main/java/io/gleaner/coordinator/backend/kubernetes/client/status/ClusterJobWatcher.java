@@ -74,7 +74,7 @@ public final class ClusterJobWatcher implements AutoCloseable {
         reachable = false;
       }
       try {
-        var _ = wake.tryAcquire(interval(snapshot).toMillis(), TimeUnit.MILLISECONDS);
+        wake.tryAcquire(interval(snapshot).toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         return;
       }
