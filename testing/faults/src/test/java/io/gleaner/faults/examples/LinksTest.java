@@ -104,7 +104,8 @@ class LinksTest {
     pages.add(ExampleFolder.ROOT.resolve("README.md"));
     pages.add(ExampleFolder.ROOT.resolve("CHANGELOG.md"));
     pages.add(ExampleFolder.ROOT.resolve("CONTRIBUTING.md"));
-    for (String module : List.of("common", "coordinator", "k8s-manifests", "testing", "worker")) {
+    for (String module :
+        List.of("common", "compose", "coordinator", "k8s-manifests", "testing", "worker")) {
       pages.add(ExampleFolder.ROOT.resolve(module + "/README.md"));
     }
     try (Stream<Path> docs = Files.walk(ExampleFolder.ROOT.resolve("docs"))) {

@@ -105,23 +105,7 @@ final class AnyImagePool implements WorkerPool {
       cluster.deleteEarlier(pods.job());
       probing = true;
     }
-    Optional<ImageFacts> found = suspended ? Optional.empty() : probe.poll(now);
-    found.filter(this::usesWorkerOf).ifPresent(this::requireThisRelease);
-    return found;
-  }
-
-  /** Returns true if the pods run the image's worker. A Java handler comes with this program. */
-  private boolean usesWorkerOf(ImageFacts facts) {
-    return facts.hasWorker() && pods.settings().program().handler() == null;
-  }
-
-  private void requireThisRelease(ImageFacts facts) {
-    String own = PackagedFile.version(AnyImagePool.class)[0];
-    String found = facts.version().isEmpty() ? "an earlier release" : facts.version();
-    GleanerException.refuseIf(
-        !found.equals(own),
-        "The image %s has %s, but this is %s. Upgrade both to the same release, and give the new image a tag of its own."
-            .formatted(pods.image(), found, own));
+    return suspended ? Optional.empty() : probe.poll(now);
   }
 
   /** Returns the facts with which an earlier run has started workers in the same image. */
@@ -132,14 +116,14 @@ final class AnyImagePool implements WorkerPool {
         .map(job -> job.getSpec().getTemplate())
         .filter(pod -> pods.image().equals(pod.getSpec().getContainers().get(0).getImage()))
         .map(pod -> pod.getMetadata().getAnnotations())
-        .map(all -> all.getOrDefault(Labels.IMAGE_FACTS, ImageFacts.OWN_WORKER.text()))
+        .map(all -> all.get(Labels.IMAGE_FACTS))
         .map(ImageFacts::parse);
   }
 
   private void prepare(ImageFacts facts) {
     ClusterJob job =
-        usesWorkerOf(facts)
-            ? pods.forImage(facts.user() == 0 ? ImageFacts.OWN_WORKER : facts)
+        facts.hasWorker() && pods.settings().program().handler() == null
+            ? usingWorkerOf(facts)
             : sendingProgram(facts);
     workers =
         new KubernetesWorkerPool(
@@ -168,6 +152,17 @@ final class AnyImagePool implements WorkerPool {
         .fixedPods()
         .<PodKeeper>map(fixed -> new UniformPods(cluster, fixed, listener.notices()))
         .orElseGet(() -> new SizedPods(cluster, sizing, listener.notices()));
+  }
+
+  /** Returns pods that run the image's own worker, which must be of this release. */
+  private ClusterJob usingWorkerOf(ImageFacts facts) {
+    String own = PackagedFile.version(AnyImagePool.class)[0];
+    String found = facts.version().isEmpty() ? "an earlier release" : facts.version();
+    GleanerException.refuseIf(
+        !found.equals(own),
+        "The image %s has %s, but this is %s. Upgrade both to the same release, and give the new image a tag of its own."
+            .formatted(pods.image(), found, own));
+    return pods.forImage(facts);
   }
 
   private ClusterJob sendingProgram(ImageFacts facts) {

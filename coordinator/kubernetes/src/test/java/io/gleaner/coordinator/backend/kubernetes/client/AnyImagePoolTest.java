@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
 import io.gleaner.coordinator.launch.PoolListener;
 import io.gleaner.coordinator.launch.WorkerPool;
@@ -191,6 +192,29 @@ class AnyImagePoolTest {
         .hasMessageStartingWith("The image me/worker:1 " + reason)
         .hasMessageContaining("Upgrade");
     assertThat(server.job()).isNull();
+  }
+
+  @Test
+  void aRunDoesNotTakeOverThePodsOfAnotherRelease() {
+    start(null);
+    requireNonNull(server.job())
+        .getSpec()
+        .getTemplate()
+        .getMetadata()
+        .getAnnotations()
+        .put(Labels.IMAGE_FACTS, "worker=yes\nversion=gleaner 99.0.0");
+
+    assertThatThrownBy(() -> start(null)).hasMessageContaining("has gleaner 99.0.0");
+  }
+
+  @Test
+  void aRunThatTakesOverThePodsOfGleanersImageKeepsThem() {
+    start(null);
+
+    start(null);
+
+    assertThat(server.objects.probes()).hasSize(1);
+    assertThat(server.asked("DELETE jobs/thumbs")).isZero();
   }
 
   @Test

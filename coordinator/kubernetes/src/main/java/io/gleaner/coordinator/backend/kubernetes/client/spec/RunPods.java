@@ -49,10 +49,6 @@ public record RunPods(ClusterJob job, RunSettings settings) {
 
   /** Returns the pods for an image whose own entry point is the worker. */
   public ClusterJob forImage(ImageFacts facts) {
-    if (settings.template() == null && !needs().isStated() && facts.user() == 0) {
-      // Leave the Job's digest as it is, so that the pods of an earlier release are kept.
-      return job;
-    }
     return with(prepared(facts, /* readOnlyRoot= */ true), List.of(), options());
   }
 
@@ -69,9 +65,7 @@ public record RunPods(ClusterJob job, RunSettings settings) {
     PodTemplateSpec template = template();
     PodSpec pod = template.getSpec();
     Container worker = worker(template);
-    if (!facts.equals(ImageFacts.OWN_WORKER)) {
-      template.getMetadata().getAnnotations().put(Labels.IMAGE_FACTS, facts.text());
-    }
+    template.getMetadata().getAnnotations().put(Labels.IMAGE_FACTS, facts.text());
     if (pod.getAutomountServiceAccountToken() == null) {
       pod.setAutomountServiceAccountToken(pod.getServiceAccountName() != null);
     }

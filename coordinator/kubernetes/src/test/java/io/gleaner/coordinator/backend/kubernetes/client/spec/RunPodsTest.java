@@ -32,14 +32,6 @@ class RunPodsTest {
       ImageFacts.parse("java=25\nmachine=x86_64").needingUser();
 
   @Test
-  void gleanersImageWithoutNewOptionsKeepsTheDigestOfEarlierReleases() {
-    Job job =
-        JobResources.of(new RunPods(JOB, Jobs.settings(null)).forImage(ImageFacts.OWN_WORKER));
-
-    assertThat(job.getMetadata().getAnnotations()).containsEntry(Labels.DIGEST, "a833f856f8bec00d");
-  }
-
-  @Test
   void anotherImageGetsAUserTheProgramAndOnlyRestrictedContainers() {
     RunPods pods = new RunPods(JOB, Jobs.settings("spec: {initContainers: [{name: a, image: b}]}"));
 
