@@ -156,18 +156,18 @@ class UpgradeServersIT extends UpgradeContract {
   @Test
   void aJobOfTheLastReleaseIsListedButNotOpenedWhileThatReleaseUsesIt() throws Exception {
     Fixture stored = open("0.7.0", "interrupted");
-    String layout = "return {redis.call('HGET', KEYS[1], 'layout') + 0}";
+    String layout = "return {redis.call('HGET', KEYS[1], 'layout')}";
     ServerUri ledger = ServerUri.fixed(ledger(stored));
 
     try (RedisKeyspace older = RedisKeyspace.connect(ledger, stored.job("interrupted"), "old")) {
       assertThat(stored.gleaner(2, RESUME_INTERRUPTED).err())
           .contains("in use by an older version", "upgrade them");
       assertThat(stored.gleaner(0, "status").out()).containsPattern("interrupted-.* 6/8");
-      assertThat(older.run(layout, List.of("job"))).singleElement().isEqualTo(8L);
+      assertThat(older.run(layout, List.of("job"))).containsExactly("8");
     }
     stored.gleaner(0, "status %interrupted");
     try (RedisKeyspace older = RedisKeyspace.connect(ledger, stored.job("interrupted"), "old")) {
-      assertThat(older.run(layout, List.of("job"))).singleElement().isEqualTo(11L);
+      assertThat(older.run(layout, List.of("job"))).containsExactly("11");
     }
   }
 
