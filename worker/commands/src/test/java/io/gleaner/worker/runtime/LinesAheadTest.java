@@ -10,6 +10,9 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.Grant;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.output.ExecSettings;
@@ -24,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +55,7 @@ class LinesAheadTest {
   private final List<WorkerEvent> events = new ArrayList<>();
   private final Mailbox mailbox = new Mailbox(events::add);
   private final List<StreamHandler> handlers = new ArrayList<>();
+  private final Set<Long> attempted = ConcurrentHashMap.newKeySet();
 
   @AfterEach
   void close() {
@@ -124,9 +129,10 @@ class LinesAheadTest {
     assertThat(ended().outcomes()).isEmpty();
   }
 
+  /** Returns once the program holds item 5, and the worker has read the answers before it. */
   private Slots held(String cases) {
     Slots slots = start(cases, 1);
-    await().forever().until(() -> Files.exists(folder.resolve("held")));
+    await().forever().until(() -> Files.exists(folder.resolve("held")) && attempted.contains(5L));
     return slots;
   }
 
@@ -139,6 +145,15 @@ class LinesAheadTest {
     handlers.add(
         new StreamHandler(
             words.get(0), words, settings, Provisions.none(), new NoGuard(), (i, line) -> {}));
+    handlers
+        .get(0)
+        .logTo(
+            new AttemptLogs() {
+              @Override
+              public void began(Assignment assignment, Stopwatch watch) {
+                attempted.add(assignment.index());
+              }
+            });
     Slots slots =
         new Slots(
             "job",
