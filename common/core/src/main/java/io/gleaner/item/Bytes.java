@@ -68,6 +68,14 @@ public final class Bytes {
     return text.indexOf('\uFFFD') < 0 || utf8(text).equals(this);
   }
 
+  /**
+   * Decodes the bytes as UTF-8 if they are valid, and otherwise as Latin-1, the usual encoding of
+   * older files.
+   */
+  public String textOrLatin1() {
+    return isUtf8() ? text() : latin1();
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Bytes that && Arrays.equals(content, that.content);

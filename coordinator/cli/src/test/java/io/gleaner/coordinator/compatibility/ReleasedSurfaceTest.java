@@ -100,7 +100,8 @@ class ReleasedSurfaceTest {
             "byte[] array()",
             "int size()",
             "String text()",
-            "boolean isUtf8()");
+            "boolean isUtf8()",
+            "String textOrLatin1()");
     assertThat(Bytes.EMPTY.size()).isZero();
     assertThat(PermanentFailure.class.getConstructor(String.class)).isNotNull();
     assertThat(PermanentFailure.class.getConstructor(String.class, Throwable.class)).isNotNull();

@@ -33,7 +33,7 @@ final class TableHeader {
    * resume if they were decoded in another way.
    */
   static String name(Bytes cell) {
-    return (cell.isUtf8() ? cell.text() : cell.latin1()).strip();
+    return cell.textOrLatin1().strip();
   }
 
   List<String> names() {

@@ -364,9 +364,7 @@ public final class ResultTable {
       if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
         out.binaryOutputs++;
       }
-      if (!outcome.item().isUtf8()) {
-        out.binaryItems++;
-      }
+
       List<String> first =
           List.of(
               String.valueOf(index + 1),
@@ -394,7 +392,7 @@ public final class ResultTable {
     private final boolean raw;
     private final List<ItemResult> largeOutputs = new ArrayList<>();
     private long binaryOutputs;
-    private long binaryItems;
+
     private long escapedCells;
 
     Rows(Consumer<byte[]> out, boolean raw) {
@@ -433,11 +431,6 @@ public final class ResultTable {
         notices.say(
             "not text, and so altered in the table: %s. A file of JSON Lines has every byte: --results FILE.jsonl."
                 .formatted(Texts.count(binaryOutputs, "output")));
-      }
-      if (binaryItems > 0) {
-        notices.say(
-            "not UTF-8, and so altered in the table: %s. Save the list as UTF-8, or keep every byte with --results FILE.jsonl."
-                .formatted(Texts.count(binaryItems, "item")));
       }
       if (escapedCells > 0) {
         notices.say(
@@ -553,7 +546,7 @@ public final class ResultTable {
      * Converts bytes to a cell. NUL characters are replaced, because many CSV readers reject them.
      */
     private static String cell(Bytes text) {
-      return text.text().replace('\0', '\uFFFD');
+      return text.textOrLatin1().replace('\0', '\uFFFD');
     }
   }
 }

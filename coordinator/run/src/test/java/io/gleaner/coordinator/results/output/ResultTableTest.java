@@ -10,6 +10,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -251,16 +252,17 @@ class ResultTableTest {
   }
 
   @Test
-  void itemsThatAreNotUtf8AreCounted() throws IOException {
-    write(folder.resolve("out.csv"), ItemResults.done(0, Bytes.latin1("café"), Bytes.EMPTY));
-    assertThat(notices).singleElement().asString().startsWith("not UTF-8").contains("1 item");
+  void aSpreadsheetsUmlautsSurviveInTheTable() throws IOException {
+    Bytes row = new Columns(List.of("name"), List.of(Bytes.latin1("Müller"))).item();
+
+    assertThat(table(ItemResults.done(0, row, Bytes.EMPTY))).contains("Müller");
   }
 
   @Test
   void anyBytesBecomeText() throws IOException {
     Bytes some = Bytes.wrap(new byte[] {'a', 0, -1, '\r'});
     assertThat(table(ItemResults.done(0, some, some)))
-        .isEqualTo(EMPTY + "1,done,0,0.012,,\"a\uFFFD\uFFFD\r\",\"a\uFFFD\uFFFD\r\"\n");
+        .isEqualTo(EMPTY + "1,done,0,0.012,,\"a\uFFFDÿ\r\",\"a\uFFFDÿ\r\"\n");
   }
 
   @Test
