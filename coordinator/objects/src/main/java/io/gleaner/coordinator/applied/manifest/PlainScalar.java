@@ -28,7 +28,8 @@ final class PlainScalar {
 
   /** The times, special numbers and keys of YAML 1.1, which only other programs read as such. */
   private static final Pattern OTHER_TYPES =
-      Pattern.compile("[-+]?[0-9][-+0-9:._ TtZ]*|[-+]?\\.(?i:inf|nan)|<<|=");
+      Pattern.compile(
+          "[-+]?[0-9][-+0-9:._ TtZ]*|[-+]?[0-9.]+[eE][-+]?[0-9]+|[-+]?\\.(?i:inf|nan)|<<|=");
 
   /**
    * Longer values are treated as strings, because no real number is that long and parsing it would
