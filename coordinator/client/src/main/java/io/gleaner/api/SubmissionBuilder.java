@@ -9,6 +9,7 @@ import io.gleaner.coordinator.spi.Checked;
 import io.gleaner.coordinator.spi.Items;
 import io.gleaner.coordinator.submitted.HandedOverItems;
 import io.gleaner.coordinator.submitted.Order;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
@@ -347,7 +348,8 @@ public final class SubmissionBuilder {
    * @throws ServersUnavailableException if a server that the Job needs stays away, or the broker
    *     blocks publishers, for 30 seconds
    * @throws JobException if the name belongs to another kind of Job or to one with other parameters
-   *     or items, the broker cannot hold the list, or the thread is interrupted
+   *     or items, a file of items cannot be read, the broker cannot hold the list, or the thread is
+   *     interrupted
    */
   public Job submit() {
     Items given = items;
@@ -369,6 +371,9 @@ public final class SubmissionBuilder {
           Naming.METHOD,
           (method, problem) -> require(false, method + " " + problem));
       return client.submit(order(given, list));
+    } catch (GleanerException e) {
+      // The client passes on whatever reading the items has thrown, including the errors of a file.
+      throw JobException.of(e);
     } finally {
       given.release();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.item.Bytes;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -147,5 +149,12 @@ class SubmittedInputIT extends ClientFixture {
     assertThat(context.addedItems()).containsExactly(Bytes.utf8("found"));
     assertThat(end).hasToString("job export-1: FAILED (FailedItems), 3 succeeded, 1 failed");
     assertThatThrownBy(() -> end.parameters(Order.class)).hasMessageContaining("no parameters");
+  }
+
+  @Test
+  void aMissingFileIsAJobException(@TempDir Path folder) {
+    assertThatThrownBy(() -> client.job(name).itemsFromCsv(folder.resolve("missing.csv")).submit())
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining("missing.csv");
   }
 }
