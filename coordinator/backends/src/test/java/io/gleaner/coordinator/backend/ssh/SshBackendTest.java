@@ -12,6 +12,7 @@ import io.gleaner.coordinator.launch.WorkerProgram;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.StandInProgram;
+import io.gleaner.platform.ThisHost;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -105,7 +106,11 @@ class SshBackendTest extends WorkerBackendContract {
             /* fixedConcurrency= */ true,
             6),
         new WorkerSoftware(
-            List.of(jarOf(HostAgent.class), jarOf(GleanerException.class), home.resolve("classes")),
+            List.of(
+                jarOf(HostAgent.class),
+                jarOf(ThisHost.class),
+                jarOf(GleanerException.class),
+                home.resolve("classes")),
             List.of("-Dpids=" + folder, StandInWorker.class.getName()),
             WorkerSoftware.GLEANER_MIN_JAVA,
             job -> new WorkerProgram(List.of("false"))),
