@@ -203,7 +203,7 @@ services:
       COMMAND_IMAGE: ${COMMAND_IMAGE:-}
     volumes:
       - ./prepare-volumes:/prepare-volumes:ro
-      - ../k8s-manifests/components/values/gleaner-release.sh:/gleaner-release.sh:ro
+      - ./gleaner-release.sh:/gleaner-release.sh:ro
       - coordinator:/state
       - program:/program
     restart: "no"

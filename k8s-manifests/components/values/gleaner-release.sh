@@ -1,4 +1,5 @@
-# The scripts beside this one, k8s-manifests/run-in-cluster and compose/prepare-volumes work only with images of their own release.
+# The scripts of the manifests and of compose work only with images of their own release.
+# Both folders have this file, so that each can be copied without the other. A test keeps the two equal.
 # shellcheck shell=sh
 
 # Exits with 2 if the Gleaner in this container is of another release. $1 says how to upgrade its image.

@@ -270,6 +270,13 @@ class PodScriptsTest {
     return printed;
   }
 
+  @Test
+  void composeHasItsOwnCopyOfTheCheckForAnotherRelease() {
+    assertThat(Path.of("../../compose/gleaner-release.sh"))
+        .hasSameBinaryContentAs(
+            Path.of("../../k8s-manifests/components/values/gleaner-release.sh"));
+  }
+
   /** Returns the version that packaging/images/assemble writes into the images. */
   private static String projectVersion() throws IOException {
     return Files.readString(Path.of("../../pom.xml")).split("</?version>", 3)[1];
