@@ -143,7 +143,7 @@ class ComposeE2E {
               .header("Authorization", "Bearer " + link.group(2))
               .build();
       assertThat(HttpClient.newHttpClient().send(look, HttpResponse.BodyHandlers.ofString()).body())
-          .contains("sample", "Failed (FailedItems)", "\"problem\":\"\"");
+          .contains("sample", "More items have failed than the Job tolerates", "\"problem\":\"\"");
     }
   }
 
