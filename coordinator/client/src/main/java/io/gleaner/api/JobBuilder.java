@@ -1066,7 +1066,7 @@ public final class JobBuilder {
     return attach("attach()");
   }
 
-  /** Attaches for a purpose that the error names if the program lacks the code for it. */
+  /** Attaches to the Job. If gleaner-api is missing, the error begins with {@code need}. */
   Job attach(String need) {
     require(name != null, "Only a Job with a name can be attached to: use Gleaner.job(name).");
     return run(need, runner -> runner.attach(request(null)));

@@ -144,8 +144,8 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /**
-   * Returns whether this reader is to outlast a filler. That needs the lead to seal the Job, so the
-   * reader leads only while it moves results.
+   * Returns whether this reader follows a Job that is not sealed yet. A filler needs the lead to
+   * seal the Job, so until then the reader leads only while it moves results.
    */
   private boolean isWaitingForFiller(JobSnapshot job) {
     return wish.follow() && !ending && !job.ended() && job.total() < 0;

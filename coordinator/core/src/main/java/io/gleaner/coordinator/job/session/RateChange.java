@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  */
 public record RateChange(long stepMicros) {
   /**
-   * A time between two starts so long that nothing starts while running items finish for a halt.
+   * The time between two starts that {@code --halt soon} sets. It is so long that no further item
+   * starts while the running ones finish.
    */
   public static final long NO_STARTS_MICROS = TimeUnit.DAYS.toMicros(365);
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a {@link AllocationPlanner} may know about a worker that Slurm has accepted. */
+/** What an {@link AllocationPlanner} may know about a worker that Slurm has accepted. */
 public interface AllocationView {
   /** Returns the worker's id. */
   String worker();
