@@ -59,11 +59,11 @@ public final class IneffectiveOptions {
     warn("--retry-delay", neverRetried, "when each item has only one attempt");
     warn("--max-retry-delay", neverRetried, "when each item has only one attempt");
     warn("--speculate", once, "when each item has only one attempt");
-    boolean single = has("--speculate") || has("--rate") || has("--delay") || pauses;
+    boolean single = has("--speculate") || has("--rate") || has("--delay");
     warn(
         "--chunk",
         single && !value("--chunk").equals("0"),
-        "with --speculate, --rate, --delay or a Wait rule, which start items one by one");
+        "with --speculate, --rate or --delay, which start items one by one");
     Long tolerated = settings.getOrNull(JobSettings.TOLERATE_FAILED_ITEMS);
     Long limit = settings.getOrNull(JobSettings.MAX_FAILED_ITEMS);
     warn(

@@ -110,6 +110,12 @@ class ParallelOptionsTest {
   }
 
   @Test
+  void aJobWithAWaitRuleUsesItsChunksWithoutAWarning() {
+    assertThat(dryRun("--chunk 8 --on-exit 75=Wait")).isZero();
+    assertThat(err.toString(UTF_8)).isEmpty();
+  }
+
+  @Test
   void theHelpLeavesOutNamesThatOnlyGnuParallelUses() {
     assertThat(dryRun("--help")).isZero();
     assertThat(out.toString(UTF_8))
