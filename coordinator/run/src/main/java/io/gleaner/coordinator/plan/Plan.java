@@ -18,12 +18,14 @@ public final class Plan {
   private final int[] records;
   private final BitSet used;
   private final int departed;
+  private final int returned;
 
-  Plan(List<Decision> decisions, int[] records, BitSet used, int departed) {
+  Plan(List<Decision> decisions, int[] records, BitSet used, int departed, int returned) {
     this.decisions = decisions;
     this.records = records;
     this.used = used;
     this.departed = departed;
+    this.returned = returned;
   }
 
   /** Returns a copy in which a function of the position and the decision has decided anew. */
@@ -32,7 +34,8 @@ public final class Plan {
         IntStream.range(0, size()).mapToObj(at -> change.apply(at, at(at))).toList(),
         records,
         used,
-        departed);
+        departed,
+        returned);
   }
 
   /** Returns the length of the list. */
@@ -61,6 +64,14 @@ public final class Plan {
   /** Returns how many done items of the previous list are not in this one, not even edited. */
   public int departed() {
     return departed;
+  }
+
+  /**
+   * Returns how many items the previous list did not have, but that keep the result which they had
+   * in an earlier one.
+   */
+  public int returned() {
+    return returned;
   }
 
   /** Returns the positions of the items with certain decisions, in ascending order. */

@@ -40,6 +40,7 @@ public final class Planner {
     int[] paired = matching.recordsByPosition();
     List<Decision> decisions = new ArrayList<>(list.size());
     Map<Decision, Decision> shared = new HashMap<>();
+    int returned = 0;
     for (int position = 0; position < paired.length; position++) {
       int record = paired[position];
       FileState now = files.get();
@@ -51,11 +52,15 @@ public final class Planner {
       } else if (policy.redo().test(position) && !records.get(record).standing().isFailure()) {
         decision = toRun(policy, State.REDO, now);
       } else {
-        decision = decide(policy, records.get(record), list.get(position), now);
+        ItemRecord known = records.get(record);
+        decision = decide(policy, known, list.get(position), now);
+        if (decision.keeps() && known.standing() == Standing.GONE) {
+          returned++;
+        }
       }
       decisions.add(shared.computeIfAbsent(decision, first -> first));
     }
-    return new Plan(decisions, paired, used, matching.unpaired(Standing.DONE));
+    return new Plan(decisions, paired, used, matching.unpaired(Standing.DONE), returned);
   }
 
   /**

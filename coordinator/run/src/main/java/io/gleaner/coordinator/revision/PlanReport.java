@@ -116,10 +116,22 @@ public final class PlanReport {
     addWithVerb(parts, plan.departed(), "gone from the list");
     return String.join(", ", parts)
         + "."
+        + ofReturned()
         + (redone > 0 && done > 0 && !revision.work.isNumbered()
             ? " Redone items get new numbers, and come last in tables and in gleaner results -k"
                 + (frontEnd == FrontEnd.RUN ? "; --refresh keeps the order of the list." : ".")
             : "");
+  }
+
+  /** Counts the rows that have changed back to an earlier value, which a sync would miss. */
+  private String ofReturned() {
+    return switch (plan.returned()) {
+      case 0 -> "";
+      case 1 -> " 1 item has returned to the list, and is not run again.";
+      default ->
+          " %s items have returned to the list, and are not run again."
+              .formatted(Texts.number(plan.returned()));
+    };
   }
 
   private long count(State state) {

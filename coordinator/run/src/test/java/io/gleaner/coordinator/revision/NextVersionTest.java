@@ -160,7 +160,24 @@ class NextVersionTest {
     next(second, "a", "b", "d");
     assertThat(said)
         .containsExactly(
-            "Job thumbs: 2 items were done before, 1 is new, 1 is gone from the list.");
+            "Job thumbs: 2 items were done before, 1 is new, 1 is gone from the list. 1 item has returned to the list, and is not run again.");
+  }
+
+  @Test
+  void anUpdateCountsTheRowsThatHaveChangedBack() {
+    JobFiles first = job("u-1");
+    run(first, List.of("1,open", "2,open", "3,open"));
+    next(first, "1,closed", "2,closed", "3,open");
+    assertThat(said).singleElement().asString().doesNotContain("returned");
+    JobFiles second = job("u-2");
+    run(second, List.of("1,closed", "2,closed"));
+
+    next(second, "1,open", "2,open", "3,open");
+
+    assertThat(said)
+        .singleElement()
+        .asString()
+        .endsWith(" 2 items have returned to the list, and are not run again.");
   }
 
   private JobFiles job(String uid) {
