@@ -123,6 +123,35 @@ class SshE2E {
     }
   }
 
+  @Test
+  void aCheckpointIsNotUsedOnceItsSentInputHasChanged() {
+    try (TestHosts hosts = TestHosts.start(1, folder)) {
+      Workspace here = hosts.here;
+      here.write("input", "old\n");
+      here.write(
+          "save",
+          """
+          #!/bin/sh
+          test -e "$GLEANER_CHECKPOINT/state" && exec cat "$GLEANER_CHECKPOINT/state"
+          test "$(cat "$1")" = old || exec cat "$1"
+          cp "$1" "$GLEANER_CHECKPOINT/state"
+          trap 'exit 1' USR1
+          sleep 600 & echo running >&2; wait
+          """);
+      String line =
+          "--ssh host1 --job j --checkpoints --warn-signal USR1@1m --send save --send-input {} -- ./save ::: input";
+      Process first = here.begin(line);
+      here.await(() -> here.text("err").contains("] running"));
+      here.sh("kill -TERM " + first.pid());
+      here.await(() -> !first.isAlive());
+      here.write("input", "changed\n");
+
+      here.run(0, line);
+
+      assertThat(here.lines("out")).containsExactly("changed");
+    }
+  }
+
   private static List<String> examples() throws IOException {
     String pages =
         Files.readString(Path.of("../../README.md"))

@@ -45,9 +45,12 @@ public record FetchingChoice(
         .open(worker, guard, err, streams, outputs);
   }
 
-  @Override
-  public boolean fetchesFiles() {
-    return true;
+  /**
+   * Returns whether a worker must fetch the files that are sent. One that writes to the
+   * coordinator's disk sees them all.
+   */
+  public static boolean isNeeded(HandlerSettings settings, boolean onCoordinatorsDisk) {
+    return !settings.send().isEmpty() && !onCoordinatorsDisk;
   }
 
   /** A copy of an environment looks for editable packages where they are on the run's machine. */

@@ -38,7 +38,7 @@ record GuardedSetup(ProcessChoice choice, WorkerRun run, HandlerGuard guard)
 
   @Override
   public InputVersions sentVersions(Supplier<ByteStreams> streams) {
-    return choice.fetchesFiles()
+    return FetchingChoice.isNeeded(run.handling(), run.place().attempts() != null)
         ? new SentVersions(run.handling().send(), streams)
         : InputVersions.NONE;
   }

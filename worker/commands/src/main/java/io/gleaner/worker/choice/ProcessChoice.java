@@ -49,11 +49,6 @@ public interface ProcessChoice extends HandlerChoice {
   Handler open(
       String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs);
 
-  /** Returns whether the handler fetches the files that the run sends. */
-  default boolean fetchesFiles() {
-    return false;
-  }
-
   @Override
   default HandlerSetup begin(WorkerRun run) {
     return new GuardedSetup(this, run, HandlerGuard.start(run.who().id()));

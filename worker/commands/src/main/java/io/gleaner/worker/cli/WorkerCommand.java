@@ -438,11 +438,10 @@ final class WorkerCommand implements Callable<Integer> {
 
   private ProcessChoice choose(
       HandlerSettings handling, List<Bytes> command, Supplier<RedisLedger> files) {
-    // A worker that writes to the coordinator's disk sees all its files.
     ProcessChoice choice =
-        handling.send().isEmpty() || launch.attempts != null
-            ? ProcessChoice.of(handling, command)
-            : new FetchingChoice(handling, command, files);
+        FetchingChoice.isNeeded(handling, launch.attempts != null)
+            ? new FetchingChoice(handling, command, files)
+            : ProcessChoice.of(handling, command);
     return launch.checkScript ? ScriptCheck.after(choice, handling, command) : choice;
   }
 
