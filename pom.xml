@@ -68,7 +68,8 @@
       junit.jupiter.execution.timeout.threaddump.enabled=true
     </junit.parallel>
     <gleaner.unit.tags>!slow</gleaner.unit.tags>
-    <!-- A module prints only its totals and failures. The profiles deep and prebuilt list each test class with its time. -->
+    <!-- A module prints only its totals and failures, and what its tests print goes to target/*-reports. Many tests cause
+         warnings on purpose. The profiles deep and prebuilt show that output, and list each test class with its time. -->
     <gleaner.test.quiet>true</gleaner.test.quiet>
     <failsafe.includes>*IT</failsafe.includes>
     <failsafe.excludes>*ServersIT,*FaultIT,*ContainersIT</failsafe.excludes>
@@ -483,6 +484,7 @@
           <statelessTestsetInfoReporter>
             <disable>${gleaner.test.quiet}</disable>
           </statelessTestsetInfoReporter>
+          <redirectTestOutputToFile>${gleaner.test.quiet}</redirectTestOutputToFile>
           <environmentVariables>
             <PATH>${gleaner.test.path}</PATH>
           </environmentVariables>
@@ -504,6 +506,7 @@
           <statelessTestsetInfoReporter>
             <disable>${gleaner.test.quiet}</disable>
           </statelessTestsetInfoReporter>
+          <redirectTestOutputToFile>${gleaner.test.quiet}</redirectTestOutputToFile>
           <environmentVariables>
             <PATH>${gleaner.test.path}</PATH>
           </environmentVariables>
