@@ -4,7 +4,7 @@
 
   <groupId>io.gleaner</groupId>
   <artifactId>gleaner</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Gleaner</name>
   <description>A distributed work-queue runner that retries failed items and resumes interrupted Jobs.</description>

@@ -26,7 +26,7 @@ spec:
       securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: worker
-        image: gleaner-worker:0.7.0
+        image: gleaner-worker:0.8.0
         args: [--job, doubles, --max-items, "1", --completions, "8", --, expr, "{}", "*", "2"]
         env:
         - {name: GLEANER_BROKER_FILE, value: /etc/gleaner/broker}

@@ -24,7 +24,7 @@ spec:
       securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: worker
-        image: gleaner-worker:0.7.0
+        image: gleaner-worker:0.8.0
         args: [--job=plain, --await-servers=15m, --, factor, "{}"]
         env:
         - {name: GLEANER_BROKER_FILE, value: /run/secrets/gleaner/broker}
@@ -53,7 +53,7 @@ spec:
       securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: coordinator
-        image: gleaner-coordinator:0.7.0
+        image: gleaner-coordinator:0.8.0
         command: [bash, -c, "exec gleaner fill --job=plain --follow --on=kubernetes --await-servers=15m < <(seq 100)"]
         env:
         - {name: GLEANER_BROKER_FILE, value: /run/secrets/gleaner/broker}

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.gleaner</groupId>
     <artifactId>gleaner-worker-parent</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>gleaner-worker</artifactId>

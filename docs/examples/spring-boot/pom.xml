@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.gleaner</groupId>
       <artifactId>gleaner-spring-boot-starter</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

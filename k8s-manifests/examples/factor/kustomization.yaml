@@ -2,7 +2,7 @@
 components:
 - ../../job
 images:
-- {name: command-image, newName: gleaner-worker, newTag: 0.7.0}
+- {name: command-image, newName: gleaner-worker, newTag: 0.8.0}
 configMapGenerator:
 - name: gleaner-job
   files: [ITEMS=numbers.txt]

@@ -4,4 +4,4 @@ kind: Kustomization
 namespace: gleaner
 resources: [coordinator.yaml]
 images:
-- {name: gleaner-coordinator, newTag: 0.7.0}
+- {name: gleaner-coordinator, newTag: 0.8.0}

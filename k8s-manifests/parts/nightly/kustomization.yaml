@@ -8,4 +8,4 @@ labels:
 resources: [cronjob.yaml, rights.yaml]
 configurations: [image-field.yaml]
 images:
-- {name: gleaner-coordinator, newTag: 0.7.0}
+- {name: gleaner-coordinator, newTag: 0.8.0}

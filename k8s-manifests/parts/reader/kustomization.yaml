@@ -3,4 +3,4 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [cronjob.yaml]
 images:
-- {name: gleaner-coordinator, newTag: 0.7.0}
+- {name: gleaner-coordinator, newTag: 0.8.0}

@@ -5,4 +5,4 @@ namespace: gleaner
 resources: [worker.yaml]
 configurations: [image-field.yaml]
 images:
-- {name: gleaner-worker, newTag: 0.7.0}
+- {name: gleaner-worker, newTag: 0.8.0}

@@ -205,7 +205,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.annotations['gleaner.io/installation']
-            image: gleaner-coordinator:0.7.0
+            image: gleaner-coordinator:0.8.0
             imagePullPolicy: IfNotPresent
             name: run
             ports:

@@ -138,7 +138,7 @@ spec:
         - /bin/sh
         - -c
         - cp -Rf --preserve=timestamps /opt/gleaner/* /program
-        image: gleaner-worker:0.7.0
+        image: gleaner-worker:0.8.0
         imagePullPolicy: IfNotPresent
         name: gleaner-program
         resources:

@@ -396,7 +396,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            image: gleaner-coordinator:0.7.0
+            image: gleaner-coordinator:0.8.0
             imagePullPolicy: IfNotPresent
             name: reader
             resources:
