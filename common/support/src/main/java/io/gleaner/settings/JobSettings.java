@@ -673,7 +673,7 @@ public final class JobSettings {
                   items -> items >= 0 && items <= Chunk.SIZE && items % Byte.SIZE == 0,
                   "must be a multiple of 8 up to 512, or 0 for none.")
               .help(
-                  "Maximum number of items in one queue message: 0 (no chunks), 8, 16, and so on up to 512. Items that take more than about 100 ms get a message each. Default: 32 when run starts a command for each item, otherwise 512."));
+                  "Maximum number of items that share one queue message, called a chunk: a multiple of 8 up to 512, or 0 for no chunks. Workers split a chunk if its items take more than about 100 ms. A Job has no chunks with --rate, --speculate, --longest-first, --largest-first or a placeholder in a resource request. Default: 32 if run starts a command for each item, and for a fill by compose or the Kubernetes manifests; otherwise 512."));
 
   public static final Setting<String> LONGEST_FIRST =
       declare(

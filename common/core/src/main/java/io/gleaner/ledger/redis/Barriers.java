@@ -191,7 +191,7 @@ final class Barriers {
       throw notDurable(
           ("the ledger's URI has"
                   + " durability=replicas:%s, but Redis has %s online. Start the missing replicas,"
-                  + " or choose another durability (docs/reference/servers.md)")
+                  + " or choose another durability (docs/guides/servers.md)")
               .formatted(wanted, Replicas.inWords(online)));
     }
     requireInTime(count, wanted, "copied the latest writes to " + wanted + " of its replicas");

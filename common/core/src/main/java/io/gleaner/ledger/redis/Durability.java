@@ -73,7 +73,7 @@ enum Durability {
             ? "It has a replica, so you can add ?durability=replicas:1 to its URI"
             : "It has no replica. If you accept that a crash of Redis can lose the Job, add"
                 + " ?durability=none to its URI")
-        + " (docs/reference/servers.md)";
+        + " (docs/guides/servers.md)";
   }
 
   /** Returns how to change a setting so that it survives a restart, which CONFIG SET does not. */

@@ -91,7 +91,7 @@ final class Examination {
             : new Finding(
                 online + "Jobs wait until each write has reached " + wantedByBarrier,
                 "start the missing replicas, or choose another durability in the ledger's URI"
-                    + " (docs/reference/servers.md)"));
+                    + " (docs/guides/servers.md)"));
   }
 
   /**

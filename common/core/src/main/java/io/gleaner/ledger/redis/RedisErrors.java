@@ -139,7 +139,7 @@ record RedisErrors(String where) {
       return configuration(
           "cannot keep a ledger: it forbids a command in Lua scripts, as Redis Enterprise, Redis"
               + " Cloud and Azure Managed Redis do with INFO. Without INFO a failover that loses"
-              + " writes would go unnoticed. Use another Redis or Valkey (docs/reference/servers.md)",
+              + " writes would go unnoticed. Use another Redis or Valkey (docs/guides/servers.md)",
           refused);
     }
     Matcher unknown = UNKNOWN_COMMAND.matcher(message);

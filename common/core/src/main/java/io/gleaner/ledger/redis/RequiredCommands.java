@@ -31,7 +31,7 @@ final class RequiredCommands {
         "WAIT, so Gleaner cannot tell when a write has reached a replica. If it makes every write"
             + " durable before it answers, end its URI with ?durability=appendonly. If you accept"
             + " that a crash or a failover can lose writes, use ?durability=none"
-            + " (docs/reference/servers.md)";
+            + " (docs/guides/servers.md)";
     // With zero syncs and zero replicas requested, both commands return at once.
     return CompletableFuture.allOf(
         required(needsWaitAof ? connection.waitForSyncs(0, 1) : nothing, withoutWaitAof),

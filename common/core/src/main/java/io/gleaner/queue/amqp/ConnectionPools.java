@@ -9,6 +9,11 @@ import java.util.SequencedSet;
 
 /**
  * The connections that one client keeps to a broker, for all its Jobs. This class is thread-safe.
+ *
+ * <p>Consuming, publishing and requests about queues use separate connections, so that an alarm of
+ * the broker, which blocks publishers, does not block acknowledgements. Consumers share one
+ * connection. They get another when its channels run out, for each shorter heartbeat that a short
+ * lease needs, and for a Job whose queue has stopped answering.
  */
 public final class ConnectionPools implements AutoCloseable {
   private static final int MAX_ISOLATED_QUEUES = 1_000;
