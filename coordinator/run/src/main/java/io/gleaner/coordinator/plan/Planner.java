@@ -14,7 +14,23 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** The one place that decides whether an item must run again. */
+/**
+ * The one place that decides whether an item must run again.
+ *
+ * <p>A refresh knows an item by the cells that its command uses. That is the whole row, with the
+ * order of its columns, for a command with {@code {}} or without a placeholder, for
+ * {@code --stdin}, and for stream and Java handlers. A newly declared input has no record, so its
+ * modification time decides. An item whose declared input is gone keeps its result, and fails
+ * without starting if it has to run.
+ *
+ * <p>An update knows an item by its bytes, so a line that occurs more often than before runs once
+ * for each extra copy. With a key, rows that share it are told apart by their used cells, and rows
+ * with an empty key by their bytes.
+ *
+ * <p>With {@code --when-newer} and no refresh, an input folder is as new as its newest entry, and
+ * an output folder is as old as its oldest file. A finished item whose output is missing or older
+ * than an input runs again. A skipped item has an empty result, so a later refresh runs it.
+ */
 public final class Planner {
   private Planner() {}
 

@@ -34,7 +34,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The comparison of a new list with what a Job has recorded. Making it changes nothing. */
+/**
+ * The comparison of a new list with what a Job has recorded. Making it changes nothing.
+ *
+ * <p>Nothing starts until the whole list has been read. If the list and the files are unchanged, a
+ * refresh resumes the Job and adopts the workers that have survived. Otherwise it stops them. Once
+ * a Job has been refreshed, its workers neither skip an item nor accept found items, even in later
+ * runs without that option.
+ *
+ * <p>A refresh writes JSON Lines, job logs and folders of results again to match the list. After an
+ * update, JSON Lines and job logs keep growing, and the ledger's counts and item numbers cover only
+ * the items of that update. {@code run} refuses {@code {#}} in an update, because files that are
+ * named after it would be overwritten.
+ */
 public final class Revision {
   private static final int BATCH_ITEMS = 2_000;
   private static final int BATCH_BYTES = 1 << 20;

@@ -57,7 +57,7 @@ class ReleaseE2E {
         .noneMatch(folder -> Files.isExecutable(Path.of(folder, "micromamba")))) {
       Promised.missing("micromamba", "there is no micromamba on the PATH");
     }
-    run(ExampleFolder.ROOT, block(0).get(0));
+    run(ExampleFolder.ROOT, block("packaging/distribution/release").getFirst());
   }
 
   /** The release must use its bundled Java even if the machine has another. */
@@ -106,12 +106,17 @@ class ReleaseE2E {
   }
 
   private static String session() throws IOException {
-    return SESSION.formatted(block(1).toArray());
+    return SESSION.formatted(block("sh install ").toArray());
   }
 
-  private static List<String> block(int index) throws IOException {
+  /** Returns the lines of the page's first shell block that begins with the given text. */
+  private static List<String> block(String start) throws IOException {
     Path page = ExampleFolder.ROOT.resolve("docs/getting-started/install.md");
-    return Example.ofPage(page).get(index).stream().map(Example::line).toList();
+    return Example.ofPage(page).stream()
+        .map(block -> block.stream().map(Example::line).toList())
+        .filter(lines -> lines.getFirst().startsWith(start))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static void run(Path folder, String... command) throws Exception {

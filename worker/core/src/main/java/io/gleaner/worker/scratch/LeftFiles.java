@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the files that one worker's items leave in places that are thrown away. It reports the
  * first file of each place at once, and the counts at the end. Thread-safe.
+ *
+ * <p>Links, hidden files and the usual names of temporary files and caches are not reported. In a
+ * folder that has more than 20,000 files at the start, the deepest subfolders are not looked at.
  */
 public final class LeftFiles {
   private static final int MAX_NAME_LENGTH = 200;

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Moves what one attempt has written into place. Every step is an atomic rename, and the output
  * itself goes last, so whoever sees it also finds the files beside it. Whatever the user may still
  * need is first set aside. After an error or a crash, the placement can be repeated.
+ *
+ * <p>A folder beside the output is merged into an existing one, whereas an output that is a folder
+ * is renamed as a whole. Nothing is set aside that equals the new output.
  */
 final class OutputPlacement {
   private static final int PERMISSIONS = 0777;

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rules of docs/reference/files.md for outputs. A user's content may be lost only where an item
- * writes something of the same kind, and only if it is neither that item's input nor an edit of
- * what that item's named Job has put there.
+ * The rules of docs/reference/results.md for outputs. A user's content may be lost only where an
+ * item writes something of the same kind, and only if it is neither that item's input nor an edit
+ * of what that item's named Job has put there.
  */
 final class OutputModel {
   private static final Pattern MAKER = Pattern.compile(" by (\\w+) ");

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The rules of docs/reference/files.md for one table or one file of JSON Lines. What another Job
+ * The rules of docs/reference/results.md for one table or one file of JSON Lines. What another Job
  * replaces stays until five later copies have been made, and equal results make no copy.
  */
 final class ResultModel {

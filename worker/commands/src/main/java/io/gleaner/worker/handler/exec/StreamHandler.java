@@ -30,6 +30,10 @@ import org.slf4j.LoggerFactory;
  * reports a {@link #defect}.
  *
  * <p>The calls of a Python coroutine function run in {@link SharedPrograms} instead.
+ *
+ * <p>A program that writes to standard output between items is replaced. With pipelining, one slow
+ * item delays those that were sent after it, cancelling one of them kills the program, and standard
+ * error and timings may be attributed to an adjacent item.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
