@@ -1,4 +1,4 @@
-"""The page about the Python API is generated from the package's signatures and docstrings."""
+"""The Python reference ends with a part that is generated from signatures and docstrings."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from support import ROOT
 
 import gleaner
 
-PAGE = ROOT / "docs/reference/python-api.md"
-BEGINNING = "<!-- Made by test_api_reference.py. -->\n"
+PAGE = ROOT / "docs/reference/python.md"
+MARKER = "<!-- test_api_reference.py makes the rest of this page from docstrings. -->\n"
 NAMES = (
     *("map", "Options", "Results", "results", "delete", "checkpoint", "Executor"),
     *("GleanerError", "ItemError", "JobChangedError"),
@@ -24,9 +24,10 @@ NAMES = (
 @pytest.mark.quick
 def test_the_page_has_every_public_name_as_the_package_describes_it() -> None:
     assert sorted(NAMES) == sorted(gleaner.__all__)
-    introduction = PAGE.read_text().partition(BEGINNING)[0]
+    rules, marker, _ = PAGE.read_text().partition(MARKER)
+    assert marker, f"{PAGE} has lost the line {MARKER}"
     paragraphs = [paragraph for name in NAMES for paragraph in section(name)]
-    made = f"{introduction}{BEGINNING}\n" + "\n\n".join(paragraphs).replace("``", "`") + "\n"
+    made = f"{rules}{MARKER}\n" + "\n\n".join(paragraphs).replace("``", "`") + "\n"
     if os.environ.get("GLEANER_REFERENCE") == "true":
         PAGE.write_text(made)
     assert PAGE.read_text() == made, f"{PAGE} is stale: run this test with GLEANER_REFERENCE=true"
@@ -35,7 +36,7 @@ def test_the_page_has_every_public_name_as_the_package_describes_it() -> None:
 def section(name: str) -> Iterator[str]:
     """Yields the paragraphs about one public function or class."""
     value = getattr(gleaner, name)
-    yield f"## gleaner.{name}"
+    yield f"### gleaner.{name}"
     if inspect.isfunction(value) or value is gleaner.Executor:
         yield f"`{name}{signature(value)}`"
     elif issubclass(value, Exception):

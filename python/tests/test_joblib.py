@@ -299,7 +299,8 @@ def test_searches_resume_in_a_new_process_with_a_larger_grid(job: str) -> None:
 
 
 def test_the_example_works_as_printed() -> None:
-    assert script(*examples("docs/guides/joblib.md")) == "{'C': 1}\n"
+    [example] = [block for block in examples("docs/guides/python.md") if "joblib" in block]
+    assert script(example) == "{'C': 1}\n"
 
 
 def test_a_loop_can_read_its_input_from_another_loop() -> None:

@@ -69,8 +69,8 @@ def install(package: str) -> None:
 
 def test_the_wheel_brings_the_program(wheel: str) -> None:
     install(wheel)
-    write("first.py", examples("README.md")[0])
-    assert bare("venv/bin/python first.py").split() == [str(n * n) for n in range(100)]
+    write("first.py", examples("docs/guides/python.md")[0])
+    assert bare("venv/bin/python first.py") == "10\n20\n30\n"
     assert bare("venv/bin/gleaner run echo ::: hello") == "hello\n"
     assert "Try 'venv/bin/gleaner run --help'" in bare("venv/bin/gleaner run --mistake", code=2)
     until(lambda: len(list(Path("venv/lib").glob("*/*/gleaner/_release/lib/*.jsa"))) == 2)
@@ -90,9 +90,9 @@ def test_an_installation_from_git_has_the_program_if_it_can_be_built(has_tools: 
     url = f"git+{Path('repository').resolve().as_uri()}#subdirectory=python"
     output(sys.executable, "-m", "pip", "wheel", "--no-deps", "--no-build-isolation", url)
     install(str(next(Path.cwd().glob("*.whl"))))
-    write("first.py", examples("README.md")[0])
+    write("first.py", examples("docs/guides/python.md")[0])
     printed = bare("venv/bin/python first.py", code=0 if has_tools else 1)
-    assert ("9801" if has_tools else "needs the gleaner program") in printed
+    assert ("10\n20\n30\n" if has_tools else "needs the gleaner program") in printed
     assert Path("venv/bin/gleaner").exists() == has_tools
 
 

@@ -154,8 +154,7 @@ class SshE2E {
 
   private static List<String> examples() throws IOException {
     String pages =
-        Files.readString(Path.of("../../README.md"))
-            + Files.readString(Path.of("../../docs/guides/ssh.md"))
+        Files.readString(Path.of("../../docs/guides/ssh.md"))
             + Files.readString(Path.of("../../docs/getting-started/tutorial.md"));
     return Pattern.compile("(?ms)^```sh\n(.*?)^```$")
         .matcher(pages)
