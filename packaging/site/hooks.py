@@ -20,7 +20,8 @@ from mkdocs.structure.pages import Page
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-JAVA_API_PAGE = DOCS / "reference/javadoc.md"
+JAVA_API_PAGE = DOCS / "guides/java-api.md"
+JAVA_API_HEADING = "## Javadoc"
 IMAGE_SUFFIXES = (".png", ".svg")
 MAX_FILES_SHOWN = 30
 
@@ -96,14 +97,24 @@ def on_post_build(config: MkDocsConfig) -> None:
         *("javadoc", "-quiet", "-Werror", "-Xdoclint:all,-missing", "-notimestamp"),
         *("-encoding", "UTF-8", "-windowtitle", "Gleaner", "-d", f"{config.site_dir}/javadoc"),
         *("-classpath", os.pathsep.join(map(str, jars))),
-        *sorted(str(path) for path in linked_paths(JAVA_API_PAGE) if is_public_class(path)),
+        *sorted(str(path) for path in public_classes()),
     ]
     if subprocess.run(command).returncode != 0:
         raise PluginError("javadoc has failed.")
 
 
 def is_public_class(path: Path) -> bool:
-    return path.suffix == ".java" and path in linked_paths(JAVA_API_PAGE)
+    return path.suffix == ".java" and path in public_classes()
+
+
+def public_classes() -> set[Path]:
+    """Returns the Java sources that the list of the public API links to."""
+    section = JAVA_API_PAGE.read_text().partition(f"\n{JAVA_API_HEADING}\n")[2]
+    links = LINK_TARGET.findall(section.partition("\n## ")[0])
+    paths = {(JAVA_API_PAGE.parent / link).resolve() for link in links if link.endswith(".java")}
+    if not paths:
+        raise PluginError(f"{JAVA_API_PAGE} lists no class below '{JAVA_API_HEADING}'.")
+    return paths
 
 
 def linked_paths(page: Path) -> set[Path]:

@@ -92,7 +92,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The database and the pool of the guide "A backfill". -->
+      <!-- The database and the pool of testing/backfill. -->
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>2.6.260</version>

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Runs the manual's backfill on PostgreSQL, beside a thread pool and three Java libraries. */
+/** Runs testing/backfill on PostgreSQL, beside a thread pool and three Java libraries. */
 final class Backfills {
   private static final int ROWS = 100_000;
   private static final int MANY_ROWS = 1_000_000;

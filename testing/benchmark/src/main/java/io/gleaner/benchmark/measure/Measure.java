@@ -137,9 +137,9 @@ The last columns give the CPU time of the servers for one item.\
   BACKFILL(
       "A backfill on PostgreSQL",
 """
-The Job of [the guide](../guides/backfill.md) fills a column on a PostgreSQL that syncs every commit. Gleaner runs `fill --discard-results --on-exit 75=Wait:2s` and one worker with the guide's handler. \
+[This Job](../backfill/README.md) fills a column on a PostgreSQL that syncs every commit. Gleaner runs `fill --discard-results --on-exit 75=Wait:2s` and one worker with its handler. \
 With 500 ids, an item is a list of them, and the handler passes it to `id = ANY(…)`. \
-Every contender has 32 threads and the guide's 10 connections for the updates, and each library has 20 more for its own tables in the same database.
+Every contender has 32 threads and 10 connections for the updates, and each library has 20 more for its own tables in the same database.
 
 - The thread pool records no progress.
 - JobRunr enqueues a stream of jobs in bulk, and then starts its server with the shortest polling interval.

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs the code and the commands of the guide "A backfill", on RabbitMQ and under faults. */
+/** Runs the code and the commands of testing/backfill, on RabbitMQ and under faults. */
 @Tag("examples")
 @Isolated
 @Timeout(value = 2, unit = TimeUnit.HOURS)

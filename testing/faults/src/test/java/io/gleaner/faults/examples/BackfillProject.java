@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A folder with the code of the guide "A backfill", in which the guide's commands run. */
+/** A folder with the code of testing/backfill, in which the commands of its README run. */
 final class BackfillProject implements AutoCloseable {
-  private static final Path PAGE = ExampleFolder.ROOT.resolve("docs/guides/backfill.md");
+  private static final Path PAGE = ExampleFolder.ROOT.resolve("testing/backfill/README.md");
   private static final Path PROGRAM =
       Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath();
 
@@ -32,9 +32,8 @@ final class BackfillProject implements AutoCloseable {
   BackfillProject(Path folder, Class<?> driver, Map<String, String> servers)
       throws IOException, URISyntaxException {
     this.folder = folder;
-    for (String name : List.of("Backfill", "BackfillIds")) {
-      Files.writeString(
-          folder.resolve(name + ".java"), Example.file(PAGE, "java", "class " + name + " "));
+    for (String name : List.of("Backfill.java", "BackfillIds.java")) {
+      Files.copy(PAGE.resolveSibling(name), folder.resolve(name));
     }
     Path lib = Files.createDirectory(folder.resolve("lib"));
     for (Class<?> type : List.of(driver, HikariDataSource.class)) {
@@ -48,7 +47,7 @@ final class BackfillProject implements AutoCloseable {
     env.put("XDG_STATE_HOME", folder.resolve("state").toString());
   }
 
-  /** Returns the guide's first command line that contains a text. */
+  /** Returns the README's first command line that contains a text. */
   static String line(String part) throws IOException {
     return Example.ofPage(PAGE).stream()
         .flatMap(List::stream)

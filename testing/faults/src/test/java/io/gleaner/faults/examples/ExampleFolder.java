@@ -82,7 +82,7 @@ final class ExampleFolder implements AutoCloseable {
     Path docs = ROOT.resolve("docs");
     write("upper.py", Example.file(docs.resolve("guides/handlers.md"), "python", "upper()"));
     write(
-        "Shout.java", Example.file(docs.resolve("guides/java-handlers.md"), "java", "class Shout"));
+        "Shout.java", Example.file(docs.resolve("guides/java-api.md"), "java", "class Shout"));
     write(
         "nightly.yaml",
         Example.file(docs.resolve("guides/jobs-without-a-cluster.md"), "yaml", "# nightly.yaml"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the Java lines of the README and of the guide "Items from a queue". */
+/** Compiles and runs the Java lines of the README and of the guides to services and queues. */
 @Tag("examples")
 @Timeout(600)
 class JavaSnippetsE2E {
@@ -80,6 +80,20 @@ class JavaSnippetsE2E {
 
       assertThat(place.run(servers + RUN_JAVA + "; cat java.log"))
           .contains("mailed export-17 [1, 2, 3]");
+    }
+  }
+
+  @Test
+  void theFirstJobOfTheServiceGuideGreetsOnlyOnce() throws Exception {
+    Path guide = ROOT.resolve("docs/guides/services.md");
+    String summary = Example.file(guide, "text", "COMPLETE");
+    try (InstalledRedis redis = InstalledRedis.start();
+        ExampleFolder place = new ExampleFolder(folder)) {
+      String script = servers(redis.uri().toString(), redis) + RUN_JAVA + "; cat java.log";
+      Files.writeString(folder.resolve("Snippet.java"), Example.file(guide, "java", "void main"));
+
+      assertThat(place.run(script)).contains("Hello, Ada", "Hello, Grace", summary);
+      assertThat(place.run(script)).contains(summary).doesNotContain("Hello, ");
     }
   }
 

@@ -142,6 +142,17 @@ class LinksTest {
         .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-api"));
   }
 
+  /** {@link PostgresRestartFaultIT} restarts PostgreSQL under the handler of testing/backfill. */
+  @Test
+  void the_backfill_of_the_guide_detects_an_outage_as_the_tested_one_does() throws IOException {
+    Path page = ExampleFolder.ROOT.resolve("docs/guides/services.md");
+    String handler = Example.file(page, "java", "UPDATE users");
+    String condition = handler.substring(handler.indexOf("catch ("), handler.indexOf("throw new"));
+
+    assertThat(Files.readString(ExampleFolder.ROOT.resolve("testing/backfill/Backfill.java")))
+        .containsIgnoringWhitespaces(condition);
+  }
+
   @Test
   void the_spring_boot_page_shows_the_code_of_the_example_service() throws IOException {
     Path page = ExampleFolder.ROOT.resolve("docs/guides/spring-boot.md");

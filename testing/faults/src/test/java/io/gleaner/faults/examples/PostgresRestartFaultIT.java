@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.Driver;
 
 /**
- * Restarts PostgreSQL under the code and the commands of the guide "A backfill".
+ * Restarts PostgreSQL under the code and the commands of testing/backfill.
  *
  * <p>It needs PostgreSQL in {@code /usr/lib/postgresql}, which the stage {@code faults} installs.
  */

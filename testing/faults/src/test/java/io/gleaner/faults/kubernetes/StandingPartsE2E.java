@@ -92,7 +92,7 @@ class StandingPartsE2E {
     Path source =
         Files.writeString(
             folder.resolve("Shout.java"),
-            Page.read("guides/java-handlers.md").block("class Shout"));
+            Page.read("guides/java-api.md").block("class Shout"));
     String classes = folder.resolve("handler").toString();
     String classpath = System.getProperty("java.class.path");
     assertThat(
