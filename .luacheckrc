@@ -1,4 +1,4 @@
--- Settings for the scripts that run in Redis (see docs/internals/scripts.md). No library is a global, so luacheck
+-- Settings for the scripts that run in Redis (see docs/internals/architecture.md). No library is a global, so luacheck
 -- reports both a library that is used without an include and an include that is not used.
 std = 'lua51'
 read_globals = {

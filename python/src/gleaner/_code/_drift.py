@@ -1,6 +1,11 @@
 """Notices when one of the user's modules differs between this process and its file.
 
 Workers import the file, so they would silently compute something else than a direct call does.
+
+A global that starts as a literal is compared with that literal. Any other setting may rightly
+differ between processes, so it is compared only if the caller's source assigns its name. It is
+compared with an import in a new process on the caller's machine, because a worker's machine may
+have other paths and devices.
 """
 
 from __future__ import annotations

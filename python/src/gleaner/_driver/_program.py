@@ -18,7 +18,7 @@ USAGE_ERROR = 2
 JOB_FAILED = 3
 
 Event = dict[str, Any]
-"""Its type is under ``"event"``. See docs/internals/python.md."""
+"""Its type is under ``"event"``. The program's class ``ClientEvents`` writes it."""
 
 _PACKAGE = Path(__file__).resolve().parents[1]
 _OPTION = re.compile(

@@ -1,4 +1,9 @@
-"""Deletes the files with an Executor's large arguments when their calls have ended."""
+"""Deletes the files with an Executor's large arguments when their calls have ended.
+
+This applies to arguments of more than 256 KiB. Those of the latest such call, and 16 MiB of others,
+are kept for later calls. Smaller arguments and results take disk space until the Executor is shut
+down.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Keeps the joblib backend's workers from one loop to the next, while they are as good as new."""
+"""Keeps the joblib backend's workers from one loop to the next, while they are as good as new.
+
+The next loop uses the same workers, also in another block, unless one of these has changed: the
+options, the user's modules, the current folder, the environment, ``sys.path``, ``sys.argv`` or the
+number of local processes.
+
+A new block also gets new workers if the files of ``send=`` or ``software=``, or the image, have
+changed. An image on other machines may change unseen, so its workers are kept only if it is a file
+or is named by its digest. With ``job=``, a new block gets new workers if calls have used a local
+class, or a definition that has since been replaced.
+
+Threads can run loops under one name at the same time if those loops can use the same workers.
+Otherwise the later loop raises ``GleanerError``.
+"""
 
 from __future__ import annotations
 

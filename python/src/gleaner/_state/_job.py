@@ -1,4 +1,12 @@
-"""What the package keeps in a Job's state folder."""
+"""What the package keeps in a Job's state folder.
+
+docs/internals/storage.md lists the files. Later versions must be able to read them, and also these
+files of earlier releases:
+
+- In format 1, ``job.json`` has the fingerprints, and ``SHA256.pickle`` is a large item. A refresh
+  sets format 3.
+- ``first-sources`` stands in for the origin of results that a release before 0.4.0 has stored.
+"""
 
 from __future__ import annotations
 

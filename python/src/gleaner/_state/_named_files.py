@@ -1,4 +1,9 @@
-"""Notices when a file or a folder that a finished call's argument names has changed."""
+"""Notices when a file or a folder that a finished call's argument names has changed.
+
+A path counts as it is when the caller learns of the call's end. A call may thus edit its own input,
+except with ``detach=True``. Small files are compared by content, and others by size and
+modification time.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,22 @@
-"""Converts calls to lines of the Job's input, and back. See docs/internals/python.md."""
+"""Converts calls to lines of the Job's input, and back.
+
+Jobs store these lines, so later versions must read them. An item has one of these forms, and may be
+followed by the paths of the files that it names, each after a tab:
+
+- ``42`` is one whole number.
+- ``LABEL #pickle:BASE64`` is a small pickle.
+- ``LABEL #parts:BASE64`` has the pickles of large values, the call's pickle that refers to them,
+  and the memory of arrays. A part of 16 KiB or more is a file if it recurs, or if it would take the
+  line beyond 256 KiB.
+- ``LABEL #batch:FIELDS`` is a batch. Commas separate its fields: a tag that the result repeats, a
+  context manager or nothing, and the lines of the calls. ``@NAME`` names a file with the fields.
+- ``/PATH`` names a large pickle in a Job of format 1.
+
+If options are functions, ``LABEL`` ends with a space, ``#needs:`` and a JSON object of their
+values. The program reads its fields through placeholders such as ``{item_cpus}``. With a container,
+the field ``paths`` lists possible paths in Base64, separated by spaces. Neither the label nor this
+object is part of the item's identity.
+"""
 
 from __future__ import annotations
 

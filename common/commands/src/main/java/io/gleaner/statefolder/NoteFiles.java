@@ -20,6 +20,9 @@ import java.util.zip.CRC32C;
 /**
  * Reads and writes the small text files of a {@link StateFolder}. A note with a checksum begins
  * with a line that has the word {@code gleaner-note} and the CRC-32C of the rest.
+ *
+ * <p>Releases before 0.4.0 wrote no checksums. A Job therefore lists the checked notes that it has
+ * written in {@code notes-UID}, and a listed note that is absent or has no checksum is damaged.
  */
 final class NoteFiles {
   private static final String TITLE = "gleaner-note ";

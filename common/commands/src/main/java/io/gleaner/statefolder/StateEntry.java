@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Declares everything that the program keeps in a Job's {@link StateFolder}. What is inherited,
  * copied or deleted follows from these declarations, and so does the table in {@code
- * docs/internals/state-folder.md}.
+ * docs/internals/storage.md}.
  *
  * <p>In a pattern, {@code UID} stands for the uid of one version of the Job, and {@code *} for any
  * text. A name belongs to the first entry that it matches.

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StateEntryTest {
-  private static final Path PAGE = Path.of("../../docs/internals/state-folder.md");
+  private static final Path PAGE = Path.of("../../docs/internals/storage.md");
 
   @ParameterizedTest
   @EnumSource
@@ -35,8 +35,12 @@ class StateEntryTest {
   @Test
   void theManualHasTheTableOfTheDeclarations() throws IOException {
     String table =
-        "| Entry | Holds | Written as | Update | Refresh | Takeover | Delete |\n|---|---|---|---|---|---|---|\n"
-            + Stream.of(StateEntry.values()).map(StateEntryTest::row).collect(Collectors.joining());
+        "| Entry | Holds | Written as | Update | Refresh | Takeover |\n|---|---|---|---|---|---|\n"
+            + Stream.of(StateEntry.values())
+                // The manual leaves out the entries that only earlier releases need.
+                .filter(entry -> !entry.purpose().contains("release"))
+                .map(StateEntryTest::row)
+                .collect(Collectors.joining());
     String page = Files.readString(PAGE);
     if (Boolean.getBoolean("gleaner.reference")) {
       Files.writeString(PAGE, page.substring(0, page.indexOf("| Entry |")) + table);
@@ -47,7 +51,7 @@ class StateEntryTest {
 
   private static String row(StateEntry entry) {
     String usual = entry.hasUid() ? "ends" : "kept";
-    return "| `%s` | %s | %s | %s | %s | %s | %s |\n"
+    return "| `%s` | %s | %s | %s | %s | %s |\n"
         .formatted(
             entry.pattern(),
             entry.purpose(),
@@ -58,9 +62,6 @@ class StateEntryTest {
                 : entry.is(Fate.REMOVED_ON_REFRESH) ? "ends" : usual,
             entry.is(Fate.COPIED_ON_TAKEOVER)
                 ? "copied"
-                : entry.is(Fate.REMOVED_ON_TAKEOVER) ? "removed" : "kept",
-            entry.is(Fate.KEPT_FOR_CLIENT)
-                ? "removed, except by `--keep-client-files`"
-                : "removed");
+                : entry.is(Fate.REMOVED_ON_TAKEOVER) ? "removed" : "kept");
   }
 }

@@ -18,6 +18,23 @@ import java.util.stream.Stream;
  * <p>The record consists of notes of the Job's {@link ByteStreams}. A Job that replaces another
  * inherits its record in {@link LedgerSpec#parameters}, so that it exists as soon as the Job does.
  *
+ * <p>Each note has a digest, a host and a worker's id. The digests of the folder and of the
+ * variables follow if they are known, and the note of a handler object ends with the word {@code
+ * object}. These notes exist:
+ *
+ * <ul>
+ *   <li>A separate worker writes {@code work/latest} when it joins, and with each of the following
+ *       notes.
+ *   <li>It writes {@code work/used-DIGEST} before its first success, after each reconnection, and
+ *       before a success at most every 5 s.
+ *   <li>It writes the empty note {@code work/numbers} if it uses the numbers of the items.
+ *   <li>A run writes {@code work/run}.
+ *   <li>{@code --new-command} writes {@code work/accepted}, and removes the notes of used digests.
+ * </ul>
+ *
+ * <p>A note precedes the commit on the same connection, and Redis stores and replicates writes in
+ * order, so no result outlives its note.
+ *
  * @param makers one entry for each kind of work with which separate workers have made results
  * @param latest the separate worker that has reported last, with or without a result
  * @param run the work of the Job's latest run, if a run starts its workers

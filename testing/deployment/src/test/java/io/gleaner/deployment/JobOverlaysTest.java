@@ -121,9 +121,10 @@ class JobOverlaysTest {
   }
 
   @Test
-  void theGuideOpensWithTheWorkersOwnRules() throws IOException {
+  void theGuideShowsTheWorkersOwnRules() throws IOException {
     String guide = Files.readString(Path.of("../../docs/guides/kubernetes.md"));
-    JsonNode shown = Manifests.parse(guide.split("```(yaml)?", -1)[1]).objects().get(0);
+    String firstYaml = guide.split("```yaml", -1)[1].split("```", -1)[0];
+    JsonNode shown = Manifests.parse(firstYaml).objects().get(0);
 
     JsonNode real = render("parts/worker").named("Job", "gleaner-worker").path("spec");
 

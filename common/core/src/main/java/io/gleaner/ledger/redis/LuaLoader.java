@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Joins a Lua script with the libraries that it includes, because a script in Redis cannot load
- * files. See docs/internals/scripts.md for the form of the files.
+ * files. See docs/internals/architecture.md for the form of the files.
  *
  * <p>Lua allows 200 local variables in one function. Each library therefore gets a block of its
  * own, and only its table stays in scope after that block.

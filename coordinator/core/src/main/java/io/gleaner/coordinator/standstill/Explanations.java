@@ -321,7 +321,7 @@ record Explanations(JobSnapshot job, MessagePositions positions, FrontEnd frontE
       case COMPOSE ->
           " To see why its workers have exited, use: docker compose logs worker. To start them, set the Job's variables and run: docker compose up -d worker";
       case OVERLAY, NIGHTLY, POD ->
-          " Check the pods of its workers, or start some as in \"Standing workers\" in docs/guides/deployment-recipes.md.";
+          " Check the pods of its workers, or start some as in \"Standing workers\" in docs/guides/kubernetes.md.";
       case RUN, FILL, JAVA, PYTHON ->
           " If you or a run have started workers, check their output. Otherwise start one with: gleaner worker --job %s -- COMMAND"
               .formatted(job.job());

@@ -115,7 +115,7 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       "Filling a RabbitMQ queue",
 """
 `gleaner fill` and RabbitMQ's load generator PerfTest each publish 200,000 items of 64 bytes to a quorum queue, with confirms. \
-The second row publishes 5,000,000 items in [chunks](scaling.md#short-items), which is Gleaner's default. \
+The second row publishes 5,000,000 items in [chunks](../../docs/reference/benchmarks.md#short-items), which is Gleaner's default. \
 Only the second half of a run is timed, which leaves out the start of the JVM, and that time is scaled to a million items.\
 """),
   DRAIN(
@@ -130,7 +130,7 @@ Gleaner also commits each result to Redis, whereas PerfTest records nothing.\
 Each item sleeps, as if it waited for a query. Gleaner runs `fill --follow` and workers with a Java handler. \
 BullMQ uses the same Redis, adds its jobs in bulk and removes the completed ones. \
 db-scheduler uses a PostgreSQL that syncs every commit, inserts in batches and polls with lock-and-fetch. \
-Gleaner commits the finished items of a [chunk](scaling.md#short-items) in parts, twice a second, whereas the peers record each item, so a crash repeats more of Gleaner's work. \
+Gleaner commits the finished items of a [chunk](../../docs/reference/benchmarks.md#short-items) in parts, twice a second, whereas the peers record each item, so a crash repeats more of Gleaner's work. \
 The producer and the workers start together, and are timed until the producer has seen the end. That includes the start of Gleaner's JVMs, which the sleeping alone lacks. \
 The last columns give the CPU time of the servers for one item.\
 """),

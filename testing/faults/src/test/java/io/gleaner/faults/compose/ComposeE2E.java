@@ -85,13 +85,15 @@ class ComposeE2E {
 
   @Test
   void theRecipeGivesTheCommandItsKeyAndARunPrintsNoLinkThatLeadsNowhere() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/guides/deployment-recipes.md"));
+    String page = Files.readString(ROOT.resolve("docs/guides/compose-and-images.md"));
     Files.writeString(folder.resolve("compose.key.yaml"), block(page, "# compose.key.yaml"));
     Files.writeString(folder.resolve("api-key.txt"), "sesame");
     Files.writeString(folder.resolve("ids.txt"), "7\n");
     Files.writeString(folder.resolve("lookup.sh"), "echo $1 $API_KEY");
     try (ComposeProject project = new ComposeProject(folder, TAG).prepareSample(0, "")) {
-      String lines = block(page, "export COMPOSE_FILE").replace("path/to/gleaner", ROOT.toString());
+      String lines =
+          block(page, "export COMPOSE_FILE=path/to/gleaner/compose/")
+              .replace("path/to/gleaner", ROOT.toString());
 
       assertThat(project.set("PAGE_PORT", "").paste("cd \"$FOLDER\"\n" + lines))
           .contains("7 sesame")

@@ -98,13 +98,13 @@ class JavaSnippetsE2E {
   }
 
   @Test
-  void anOrderThatBothProducersPublishWithOneIdRunsOnce() throws Exception {
+  void anOrderThatIsPublishedTwiceWithOneIdRunsOnce() throws Exception {
     try (InstalledRabbit broker = InstalledRabbit.start(Duration.ofMinutes(30));
         InstalledRedis ledger = InstalledRedis.start();
         ExampleFolder place = new ExampleFolder(folder)) {
       String servers = servers(broker.uri(), ledger);
-      for (Path page : new Path[] {README, QUEUE_GUIDE}) {
-        writeSnippet(PRODUCER, Example.file(page, "java", "basicPublish"));
+      writeSnippet(PRODUCER, Example.file(QUEUE_GUIDE, "java", "basicPublish"));
+      for (int i = 0; i < 2; i++) {
         assertThat(place.run(servers + RUN_JAVA + " || cat java.log")).isEmpty();
       }
 

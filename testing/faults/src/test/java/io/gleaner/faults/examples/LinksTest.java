@@ -104,6 +104,9 @@ class LinksTest {
     pages.add(ExampleFolder.ROOT.resolve("README.md"));
     pages.add(ExampleFolder.ROOT.resolve("CHANGELOG.md"));
     pages.add(ExampleFolder.ROOT.resolve("CONTRIBUTING.md"));
+    pages.add(ExampleFolder.ROOT.resolve("python/README.md"));
+    pages.add(ExampleFolder.ROOT.resolve("testing/soak.md"));
+    pages.add(ExampleFolder.ROOT.resolve("testing/benchmark/results.md"));
     for (String module :
         List.of("common", "compose", "coordinator", "k8s-manifests", "testing", "worker")) {
       pages.add(ExampleFolder.ROOT.resolve(module + "/README.md"));

@@ -28,7 +28,7 @@ final class Prerequisites {
       """
       resources.md :: count-kmers :: ./make-reads
       watching.md :: top thumbs :: completed thumbs
-      reference/kubernetes.md :: wait thumbs :: completed thumbs
+      run-on-kubernetes.md :: wait thumbs :: completed thumbs
       help/attach :: train :: completed train
       help/cancel :: tiles :: deleted tiles; seq 50 | gleaner fill --job tiles
       help/create :: cronjob/hello :: applied

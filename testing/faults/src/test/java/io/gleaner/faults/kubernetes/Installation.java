@@ -96,7 +96,7 @@ final class Installation implements AutoCloseable {
 
   /** Creates the namespace and its user. */
   Installation(Path folder) throws IOException {
-    this.guide = Page.read("guides/shared-cluster.md");
+    this.guide = Page.read("guides/kubernetes.md");
     this.folder = folder;
     this.volumes = new LocalVolumes(administrator, folder.resolve("volumes"));
     administrator.kubectl("create", "namespace", administrator.namespace());
@@ -174,7 +174,7 @@ final class Installation implements AutoCloseable {
     cluster.kubectl("rollout", "status", "deployment/team", "--timeout=5m");
     teamBefore = contents();
     overlay("installation", Overlay.MANIFESTS.resolve("setup/with-servers"), lines);
-    paste(guide.block("new-secrets"));
+    paste(guide.block("new-secrets team"));
   }
 
   /** Removes Gleaner as the guide says, and asserts that the namespace is as it was before. */

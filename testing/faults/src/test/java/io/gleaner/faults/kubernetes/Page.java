@@ -23,4 +23,10 @@ record Page(String name, List<String> blocks) {
     assertThat(found).as("the blocks of %s with '%s'", name, words).hasSize(1);
     return found.get(0);
   }
+
+  /** Returns the only block that begins with these words. */
+  String blockStartingWith(String words) {
+    return new Page(name, blocks.stream().filter(block -> block.startsWith(words)).toList())
+        .block(words);
+  }
 }

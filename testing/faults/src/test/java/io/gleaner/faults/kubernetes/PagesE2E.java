@@ -46,8 +46,7 @@ class PagesE2E {
       ownImage(Page.read("guides/compose-and-images.md"));
       ownOverlay(Page.read("guides/kubernetes.md"));
       fromQueue(Page.read("guides/from-queue.md"));
-      fromThisMachine(
-          Page.read("guides/run-on-kubernetes.md"), Page.read("reference/kubernetes.md"));
+      fromThisMachine(Page.read("guides/run-on-kubernetes.md"));
     } finally {
       cluster.tried("", "delete", "namespace", "gleaner", "--timeout=5m");
     }
@@ -67,11 +66,11 @@ class PagesE2E {
     int secrets = install.indexOf("k8s-manifests/new-secrets");
     paste("images() {\n" + images + "}\n" + install.substring(0, secrets));
     reader = cluster.withRole("admin", folder);
-    paste(install.substring(secrets) + page.block("examples/factor"));
+    paste(install.substring(secrets) + page.block("run-job k8s-manifests/examples/factor"));
 
     assertThat(Files.readAllLines(folder.resolve("factors/results.jsonl"))).hasSize(100);
     assertThat(paste(page.block("custom-columns"))).contains("The Job is complete.");
-    paste(Page.read("reference/kubernetes.md").block("examples/factor"));
+    paste(page.block("apply -k k8s-manifests/examples/factor"));
   }
 
   private void ownImage(Page page) throws IOException {
@@ -87,7 +86,7 @@ class PagesE2E {
     String deadline = production.block("activeDeadlineSeconds").replace("patches:\n", "");
     writeOverlay(
         "greetings",
-        page.block("# greetings/kustomization") + page.block("component=worker") + deadline);
+        page.block("# greetings/kustomization") + page.block("memory: 600Mi") + deadline);
     paste(page.block("run-job greetings") + page.block("dead-letters"));
     assertThat(Files.readAllLines(folder.resolve("fetched/results.jsonl"))).hasSameSizeAs(NAMES);
     assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("HELLO ADA");
@@ -95,7 +94,7 @@ class PagesE2E {
 
     writeOverlay("installation", page.block("# installation/kustomization"));
     writeOverlay("reports", page.block("# reports/kustomization"));
-    paste(page.block("apply -k installation") + page.block("run-job reports"));
+    paste(page.blockStartingWith("kubectl apply -k installation") + page.block("run-job reports"));
     assertGreetsEveryName("last-night/results.jsonl");
   }
 
@@ -130,8 +129,8 @@ class PagesE2E {
     Files.write(overlay.resolve("names.txt"), NAMES);
   }
 
-  private void fromThisMachine(Page guide, Page reference) throws IOException {
-    Files.writeString(folder.resolve("thumbs.yaml"), reference.block("# thumbs.yaml"));
+  private void fromThisMachine(Page guide) throws IOException {
+    Files.writeString(folder.resolve("thumbs.yaml"), guide.block("# thumbs.yaml"));
     Files.writeString(folder.resolve("pod.yaml"), guide.block("# pod.yaml"));
     paste(guide.block("create rolebinding"));
     String asAnna =
@@ -141,7 +140,7 @@ class PagesE2E {
         kubectl config set "users.$(kubectl config view -o 'jsonpath={.users[0].name}').act-as" anna
         test "$(kubectl auth whoami -o 'jsonpath={.status.userInfo.username}')" = anna
         """;
-    String forwards = reference.block("port-forward");
+    String forwards = guide.block("port-forward");
     for (String port : List.of("5672", "6379")) {
       int free = Ports.reserve();
       forwards =
@@ -156,10 +155,10 @@ class PagesE2E {
                 + guide.block("--pod-template")
                 + guide.block("--item-memory")
                 + forwards
-                + reference.block("export GLEANER_BROKER_FILE")
-                + reference.block("--job names")
+                + guide.block("export GLEANER_BROKER_FILE")
+                + guide.block("--job names")
                 + guide.block("--item-memory")
-                + reference.block("gleaner wait thumbs"));
+                + guide.block("gleaner wait thumbs"));
     assertThat(output).contains(guide.block("hello ada"), "busy with grace");
     assertThat(podsOf("2G", output))
         .as("on each queue")

@@ -197,7 +197,7 @@ class PlatformE2E {
 
   @Test
   void theRecipesGiveTheCommandItsKeyAndRunNewCodeOnEveryItem() throws IOException {
-    Page page = Page.read("guides/deployment-recipes.md");
+    Page page = Page.read("guides/kubernetes.md");
     Path overlay = Files.createDirectory(folder.resolve("lookups"));
     Files.writeString(
         overlay.resolve("kustomization.yaml"),
@@ -210,7 +210,7 @@ class PlatformE2E {
           git -C upstream -c user.name=a -c user.email=a@example.org commit -qm Release
         """
                 .formatted(Overlay.MANIFESTS.toRealPath())
-            + page.block("create secret")
+            + page.block("create secret generic service")
                 .replace("-n gleaner", "-n " + site().cluster().namespace()));
 
     for (String version : List.of("first", "second")) {

@@ -169,7 +169,7 @@ class SharedClusterE2E {
     site().cluster().tried(claim, "create", "-f", "-").orThrow();
 
     assertThat(site().runJobUntil("no storage class", overlay, folder))
-        .contains("must specify limits.cpu", "shared-cluster.md");
+        .contains("must specify limits.cpu", "guides/kubernetes.md");
 
     site().cluster().kubectl("delete", "pvc", "classless");
   }

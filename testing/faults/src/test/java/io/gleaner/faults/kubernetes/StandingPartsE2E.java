@@ -88,7 +88,7 @@ class StandingPartsE2E {
 
   @Test
   void standingWorkersServeAGrowingListWhoseUnreadResultsAreKept() throws IOException {
-    Page page = Page.read("guides/deployment-recipes.md");
+    Page page = Page.read("guides/kubernetes.md");
     Path source =
         Files.writeString(
             folder.resolve("Shout.java"),
@@ -121,7 +121,7 @@ class StandingPartsE2E {
             .replace("namespace: gleaner", "namespace: " + site.cluster().namespace()));
     Files.writeString(folder.resolve(".dockerignore"), "*\n!prices.jar\n");
     List<String> lines =
-        page.block("docker push")
+        page.block("apply -f standing-workers.yaml")
             .replace("docker push", ClusterImages.loadCommand())
             .lines()
             .toList();

@@ -2,7 +2,7 @@ package io.gleaner.worker.state;
 
 /**
  * The decisions about a running chunk, as pure functions. All their times are fractions of one
- * limit. docs/internals/chunks.md explains them.
+ * limit. The package's documentation explains them.
  *
  * @param limitMillis the longest time for which a chunk waits for a slot, and its finished items
  *     for a commit

@@ -30,6 +30,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs whole Jobs with the real state machine and slots, on a simulated clock. {@link SimulatedJob}
  * and {@link WorkerChecks} check every start and every report. The variable GLEANER_TEST_SCHEDULES
  * takes a number of seeds, or a range such as 7-7.
+ *
+ * <p>Each seed chooses the workers, the items, the kind of handler, and whether hints are lost. It
+ * then applies random controls and cuts of the network. The test checks these rules:
+ *
+ * <ul>
+ *   <li>Each outcome is reported once, and no item runs again after its success unless a worker was
+ *       cut off.
+ *   <li>No item starts without a valid lease or while the slots are held. After a control, items
+ *       start only for as long as its news may take to reach the worker.
+ *   <li>No attempt is stopped because of another item.
+ *   <li>No slot is idle for three seconds while an item could start. This is not checked under a
+ *       rate, after a cut, without hints, or while a handler has items that it cannot give back.
+ * </ul>
  */
 class SchedulerSimulationTest {
   private static final int BUSY = 75;

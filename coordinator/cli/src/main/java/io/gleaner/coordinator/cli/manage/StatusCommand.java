@@ -215,7 +215,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         format == Format.JSON ? figures.toPrettyString() + "\n" : table(figures, counts, status));
   }
 
-  /** Adds what a client needs in order to resume the Job; see docs/internals/python.md. */
+  /** Adds what the Python package needs in order to resume the Job. */
   private static void addForClient(ObjectNode json, JobServers servers, JobSnapshot job) {
     SourceRecord images = new SourceRecord();
     images.addImages(ResultSources.read(new JobFiles(servers.folder(), job.uid())));

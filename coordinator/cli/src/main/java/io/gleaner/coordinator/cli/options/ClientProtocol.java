@@ -15,7 +15,29 @@ import java.time.Duration;
 
 /**
  * What {@code --client} changes in {@code run} and {@code attach}, so that the Python package can
- * drive them through their standard streams. See docs/internals/python.md.
+ * drive them through their standard streams.
+ *
+ * <p>The option's value is {@code PROTOCOL:PID}. The streams then carry the following:
+ *
+ * <ul>
+ *   <li>Standard input has one item on each line, and then the byte 4.
+ *   <li>Standard output has a frame for each result. Its big-endian header has the index (8 bytes),
+ *       and the sizes of the output (8), the error (4, or -1 after a success) and the item (4). The
+ *       error, the item and the output follow. The error's last line is {@code hosts:}, a space,
+ *       and the hosts of the item's attempts, separated by tabs.
+ *   <li>Standard error has the events of {@code ClientEvents}.
+ * </ul>
+ *
+ * <p>{@code ClientReports} and {@code ClientSources} have further hidden options. In addition, the
+ * package uses these three:
+ *
+ * <ul>
+ *   <li>{@code run --client-extend} lets the input of a resumed Job go on after the stored items.
+ *   <li>{@code delete --keep-client-files} keeps the package's files for a new Job of the same
+ *       name.
+ *   <li>{@code status --take-over} first replaces a silent owner of the state folder, because the
+ *       package is about to run the Job.
+ * </ul>
  */
 final class ClientProtocol {
 

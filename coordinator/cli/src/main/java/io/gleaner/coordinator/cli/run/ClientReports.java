@@ -9,8 +9,14 @@ import java.util.OptionalInt;
 import picocli.CommandLine.Option;
 
 /**
- * The further lines on standard error that a client of a run may ask for. See
- * docs/internals/python.md.
+ * The further lines on standard error that a client of a run may ask for.
+ *
+ * <ul>
+ *   <li>{@code --client-slots} prints {@code {"slots":N}} when the number of slots is known or
+ *       changes.
+ *   <li>{@code --client-ends} prints {@code {"finished":INDEX,"millis":N}} when an item ends. The
+ *       package uses these times to choose the size of automatic batches.
+ * </ul>
  */
 final class ClientReports {
   @Option(names = "--client-slots", hidden = true)

@@ -26,7 +26,15 @@ import picocli.CommandLine.Option;
 
 /**
  * Compares sources for the Python package. Its results outlive the Jobs that made them, so it keeps
- * their records itself and hands them back. See docs/internals/python.md.
+ * their records itself and hands them back.
+ *
+ * <ul>
+ *   <li>{@code --client-describe} runs nothing. It prints a record of the work, which is opaque to
+ *       the package, and compares it with the records that the package hands back.
+ *   <li>{@code --client-env=FILE} takes assignments for {@code --env} from a file, in which each
+ *       ends with a NUL byte.
+ *   <li>{@code --client-images=FILE} adds the images of an earlier Job to this Job's record.
+ * </ul>
  */
 final class ClientSources {
   @Option(names = "--client-describe", hidden = true)

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
  *
  * <p>The translation is a note on the Job, which is written before its first item is published. It
  * consists of runs of consecutive positions, the last of which has no end.
+ *
+ * <p>The note is named {@code messages/positions}, and each run begins with a pair {@code
+ * INDEX:POSITION}.
  */
 public final class MessagePositions {
   /** The value for a list, and for a round that release 0.7.0 began: a position is an index. */

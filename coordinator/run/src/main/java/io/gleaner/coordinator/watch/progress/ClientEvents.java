@@ -11,7 +11,11 @@ import java.util.regex.Matcher;
 
 /**
  * Writes what a command has to say as typed events, one JSON object per line, for the Python
- * package. See docs/internals/python.md. Thread-safe.
+ * package. Thread-safe.
+ *
+ * <p>The option {@code --client-events}, directly after any command, turns the events on. The type
+ * is in the member {@code event}. The package ignores unknown types, and takes any other line for a
+ * notice, because ssh and the JVM write to standard error too.
  */
 public final class ClientEvents {
   /** The option that asks for events. It directly follows the name of any command. */

@@ -1,8 +1,34 @@
 """The stream handler that calls a Python function for each item.
 
 Its arguments are the handler, ``python:MODULE:FUNCTION`` or ``pickled:FOLDER``, and the format of
-the items, ``text`` or ``json``. It needs only the standard library. docs/internals/python.md
-describes the fields that its replies add to the stream protocol.
+the items, ``text`` or ``json``. It needs only the standard library.
+
+It speaks the stream protocol. A request has only ``index``, ``itemBase64`` and, with checkpoints,
+``checkpointBase64``. A reply may have these further fields:
+
+- ``gleaner.traceback`` and ``gleaner.kind`` describe an exception.
+- ``gleaner.last`` asks for a new process.
+- ``gleaner.failure`` is ``retry`` or ``final`` for a failed item, whose result is the pickled
+  exception. It is ``start`` if the function cannot be loaded, and ``unfit`` if a call needs a
+  module that the caller has and the host lacks. ``unfit`` ends the worker without using an attempt,
+  and so does ``start`` unless the worker has had other replies.
+
+Short items are sent many at a time, but each reply is written at once, so that a crash is blamed on
+the right item. The runner replies only when the worker has read what the item printed, so each
+printed line reaches its own item's log.
+
+The worker can withdraw the calls that it has sent ahead, even while a call holds the GIL. It puts
+one byte, a permit, into a pipe for each of them, and the runner must read a permit to begin a call.
+The worker withdraws calls by reading the permits that are left.
+
+- The runner takes the next permit before it replies, so it can never take one that belongs to a
+  later request. Without a permit, it skips lines up to the next one that begins with a space, which
+  marks the first line of a request.
+- After a failed call, the runner takes no permit, and its reply lacks ``ahead``.
+- ``GLEANER_PYTHON_PERMITS`` names the pipe. The runner takes a first permit at its start. If it
+  cannot, for example because it runs as another user, it never asks for calls ahead.
+- There is no such pipe on systems without ``/proc``, or for containers in a virtual machine. Calls
+  are then still sent ahead and still stop after a failure, but cannot be withdrawn.
 """
 
 from __future__ import annotations

@@ -1,7 +1,10 @@
 """Runs the calls of a coroutine function for all slots of a worker, on one event loop.
 
-runner.py loads this module if the worker offers to share the process. docs/internals/python.md
-describes the requests and the frames.
+runner.py loads this module if the worker offers to share the process.
+
+Each request begins with the number of its slot, and ``SLOT cancel`` cancels that slot's task. The
+process answers in frames, which the worker's class ``Frames`` reads. The frames include a heartbeat
+of the event loop. Without it, a call that blocks the loop would cost all other calls an attempt.
 """
 
 from __future__ import annotations
