@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
  * Computes the digest of a worker's work from its settings and its class path. Jobs store the
  * digest, so the same work must keep giving the same one.
  *
- * <p>A worker's work includes the command's words, {@code --stdin}, {@code --replace},
- * {@code --output}, {@code --container}, the values of {@code --env NAME=VALUE}, and the content of
- * the user's programs, scripts and Java handler. It leaves out what may differ between the machines
- * of one Job: folders, data files, programs of the system, inherited variables, values that
- * describe a machine or are named like a secret, and the content of the image.
+ * <p>A worker's work includes the command's words, {@code --stdin}, {@code --replace}, {@code
+ * --output}, {@code --container}, the values of {@code --env NAME=VALUE}, and the content of the
+ * user's programs, scripts and Java handler. It leaves out what may differ between the machines of
+ * one Job: folders, data files, programs of the system, inherited variables, values that describe a
+ * machine or are named like a secret, and the content of the image.
  *
  * @param image the name of the image in which the worker itself runs, or empty if it is unknown
  */

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * One fill of a named Job, for the command line and the Java API alike. It opens the Job, and tells
  * the user what it has found and changed.
  *
- * <p>A fill waits while another coordinator has the Job. Without {@code --update} or
- * {@code --redo-all}, its input must begin with the items that the Job has, and must equal them if
- * the Job is sealed. It replaces the Job's settings with its own or their defaults, except that
- * {@code --missing} keeps those that are not given. A suspension is kept, unless an updated list
- * has nothing to run.
+ * <p>A fill waits while another coordinator has the Job. Without {@code --update} or {@code
+ * --redo-all}, its input must begin with the items that the Job has, and must equal them if the Job
+ * is sealed. It replaces the Job's settings with its own or their defaults, except that {@code
+ * --missing} keeps those that are not given. A suspension is kept, unless an updated list has
+ * nothing to run.
  */
 public final class Fill implements AutoCloseable {
   private final FillRequest request;

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * The one place that decides whether an item must run again.
  *
  * <p>A refresh knows an item by the cells that its command uses. That is the whole row, with the
- * order of its columns, for a command with {@code {}} or without a placeholder, for
- * {@code --stdin}, and for stream and Java handlers. A newly declared input has no record, so its
+ * order of its columns, for a command with {@code {}} or without a placeholder, for {@code
+ * --stdin}, and for stream and Java handlers. A newly declared input has no record, so its
  * modification time decides. An item whose declared input is gone keeps its result, and fails
  * without starting if it has to run.
  *

@@ -81,8 +81,7 @@ final class ExampleFolder implements AutoCloseable {
     write("tasks.jsonl", "{\"task\":1}\n{\"task\":2}\n");
     Path docs = ROOT.resolve("docs");
     write("upper.py", Example.file(docs.resolve("guides/handlers.md"), "python", "upper()"));
-    write(
-        "Shout.java", Example.file(docs.resolve("guides/java-api.md"), "java", "class Shout"));
+    write("Shout.java", Example.file(docs.resolve("guides/java-api.md"), "java", "class Shout"));
     write(
         "nightly.yaml",
         Example.file(docs.resolve("guides/jobs-without-a-cluster.md"), "yaml", "# nightly.yaml"));

@@ -91,8 +91,7 @@ class StandingPartsE2E {
     Page page = Page.read("guides/kubernetes.md");
     Path source =
         Files.writeString(
-            folder.resolve("Shout.java"),
-            Page.read("guides/java-api.md").block("class Shout"));
+            folder.resolve("Shout.java"), Page.read("guides/java-api.md").block("class Shout"));
     String classes = folder.resolve("handler").toString();
     String classpath = System.getProperty("java.class.path");
     assertThat(

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  *
  * <p>A program before the end of the pipe fails the attempt if a signal has killed it, or if it has
  * failed and the attempt has written to standard error. A failed program whose messages go to a
- * file or into the pipe counts too, if only programs such as {@code wc}, {@code sort} or
- * {@code tee} follow it. The attempt gets that program's exit code.
+ * file or into the pipe counts too, if only programs such as {@code wc}, {@code sort} or {@code
+ * tee} follow it. The attempt gets that program's exit code.
  */
 final class PipeVerdict {
   private static final int ENDED_BY_SIGPIPE = 141;
