@@ -110,7 +110,7 @@ public final class CutOptions {
       names = {"-L", "--max-lines"},
       paramLabel = "K",
       hidden = true,
-      description = "Give each command K lines. With --pipe, never separate a group of K lines.")
+      description = "Give each command K lines. With --pipe, each group of K lines stays in one block.")
   private @Nullable Integer maxLines;
 
   @Option(
