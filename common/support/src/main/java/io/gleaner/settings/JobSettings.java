@@ -148,7 +148,7 @@ public final class JobSettings {
               .method("columns")
               .resuming(NEW_COMMAND)
               .help(
-                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. A command that names a field of JSON objects needs this option only if it also has {} or --stdin. So does a separately started worker that names a column of a Job that was filled with --csv, --colsep, -N or several ::: lists."));
+                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. A command that names a field of JSON objects needs this option only if it also uses {} or --stdin. The same rule applies to the command of a separately started worker, if it names a column of a Job that was filled with --csv, --colsep, -N or several ::: lists."));
 
   public static final Setting<Duration> ITEM_TIMEOUT =
       declare(
@@ -160,7 +160,7 @@ public final class JobSettings {
               .require(
                   atLeast(Duration.ofMillis(1)), "must be more than 0; leave it out for no limit.")
               .help(
-                  "Stop and fail an attempt that runs longer than this duration, such as 30s or 5m, or a placeholder such as '{limit}'. Default: no limit."));
+                  "Stop and fail an attempt that runs longer than this duration, such as 30s or 5m. D may be a placeholder such as '{limit}'. Default: no limit."));
 
   public static final Setting<Boolean> CHECKPOINTS =
       declare(
@@ -168,7 +168,7 @@ public final class JobSettings {
               .field("handler.checkpoints")
               .method("checkpoints")
               .help(
-                  "Give each item a folder, named in GLEANER_CHECKPOINT, that is kept until the item has succeeded. If an attempt changes the folder and is then stopped by a time limit or preemption, the item gets that attempt back, up to 100 times."));
+                  "Give each item a folder for saving its progress, which is kept until the item has succeeded. Its path is in GLEANER_CHECKPOINT. If an attempt changes the folder and is then stopped by a time limit or preemption, that attempt does not count towards --max-attempts, up to 100 times per item."));
 
   public static final Setting<String> CHECKPOINT_DIR =
       declare(
@@ -180,7 +180,7 @@ public final class JobSettings {
               .require(
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0, "must name a folder.")
               .help(
-                  "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk on an SSH host or in a pod that does not share it."));
+                  "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk if its SSH host or pod does not share the current folder."));
 
   /** Never set for pods. */
   public static final Setting<String> RUN_FOLDER =
@@ -203,7 +203,7 @@ public final class JobSettings {
               .method("warnSignal")
               .require(signal -> signal.lead().toMillis() > 0, "needs a duration of more than 0.")
               .help(
-                  "Send the command a signal this long before --item-timeout or an allocation's time limit stops it, as in USR1@60s, and at once on preemption or Ctrl-C. A command that then exits unfinished must not exit with 0."));
+                  "Send SIGNAL to the command at the duration D before --item-timeout or a Slurm time limit stops it, as in USR1@60s. On preemption or Ctrl-C, the signal is sent at once. A command that then exits unfinished must not exit with 0, which means success."));
 
   public static final Setting<Duration> LINGER =
       declare(
@@ -277,7 +277,7 @@ public final class JobSettings {
               .resuming(NEW_COMMAND)
               .check(PythonHandler::check)
               .help(
-                  "Call this Python function for each item, in one long-lived process per slot, and print what it returns. COMMAND is then the interpreter. Default interpreter: python3."));
+                  "Call this Python function for each item, and print what it returns. Each of the items that run at once uses a separate, long-lived Python process. COMMAND is then the interpreter. Default interpreter: python3."));
 
   public static final Setting<String> OUTPUT =
       declare(
@@ -287,7 +287,7 @@ public final class JobSettings {
               .method("output")
               .resuming(NEW_COMMAND)
               .help(
-                  "Name of the file or folder that the command creates for each item, with placeholders. The command must write to {output}, a temporary path that is renamed to FILE when the item succeeds, so a failure never leaves a partial file. Example: --output '{.}.jpg' -- convert {} {output}"));
+                  "Name of the file or folder that the command creates for each item. FILE contains placeholders. The command must write to {output}, a temporary path that is renamed to FILE when the item succeeds, so a failure never leaves a partial file. Example: --output '{.}.jpg' -- convert {} {output}"));
 
   public static final Setting<List<String>> WHEN_NEWER =
       declare(
@@ -296,7 +296,7 @@ public final class JobSettings {
               .field("handler.whenNewer")
               .method("whenNewer")
               .help(
-                  "Declare an input file or folder of each item, with placeholders. With --refresh, an item runs again when an input has changed, and only inputs that the command does not name need this. Otherwise an item is skipped, as by make, unless its --output is missing or older than an input. Can be repeated."));
+                  "Declare an input file or folder of each item, with placeholders. With --refresh, an item runs again when an input has changed; you need to declare only the inputs that the command does not name. Without --refresh, an item is skipped, as in make, unless its --output is missing or older than an input. Can be repeated."));
 
   /** Set for the workers of a Job that {@code --refresh} has planned. */
   public static final Setting<Boolean> PLANNED =
@@ -342,7 +342,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isMemory, MEMORY_RANGE)
               .help(
-                  "Memory that each item may use, such as 500M, 4G or the placeholder '{memory}'. Only as many items run at once as fit. An item that uses more is stopped, and its next attempt gets twice as much."));
+                  "Memory that each item may use, such as 500M, 4G or the placeholder '{memory}'. Only as many items run at once as fit into the worker's memory. An item that uses more is stopped, and its next attempt gets twice as much."));
 
   public static final Setting<Double> ITEM_GPUS =
       declare(
@@ -357,7 +357,7 @@ public final class JobSettings {
                   count -> count <= 1 || count == Math.rint(count),
                   "must be a whole number, or a fraction below 1.")
               .help(
-                  "Give each running item N GPUs of its own, through CUDA_VISIBLE_DEVICES, and ROCR_VISIBLE_DEVICES unless they are NVIDIA's. With 0.5, two items share each GPU. With a placeholder such as '{gpus}', an item with 0 sees no GPU. By default, as many items run at once as fit."));
+                  "Give each running item N GPUs of its own, listed in CUDA_VISIBLE_DEVICES. For GPUs other than NVIDIA's, ROCR_VISIBLE_DEVICES is set too. With 0.5, two items share each GPU. With a placeholder such as '{gpus}', an item whose value is 0 sees no GPU. By default, as many items run at once as there are GPUs for."));
 
   public static final Setting<List<String>> ITEM_DEFAULT =
       declare(
@@ -366,7 +366,7 @@ public final class JobSettings {
               .method("itemDefault")
               .section(RESOURCES)
               .help(
-                  "The cpus, memory, gpus or timeout of an item whose cell is empty or whose field is missing, as in memory=2G or timeout=none. Can be repeated. Without a default, such an item is an error."));
+                  "The cpus, memory, gpus or timeout to use if a placeholder, as in --item-memory '{memory}', finds an empty cell or a missing field. Examples: memory=2G or timeout=none. Can be repeated. Without a default, such an item is an error."));
 
   public static final Setting<String> ITEM_DURATION =
       declare(
@@ -383,7 +383,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isAmount, AMOUNT_RANGE)
               .help(
-                  "Number of CPUs that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_CPUS, or else all that it may use."));
+                  "Number of CPUs that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_CPUS, or else all CPUs that the worker may use."));
 
   public static final Setting<Long> WORKER_MEMORY =
       declare(
@@ -394,7 +394,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isMemory, MEMORY_RANGE)
               .help(
-                  "Memory that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_MEMORY, or else all that it may use, less 256M for itself."));
+                  "Memory that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_MEMORY, or else all memory that the worker may use, minus 256M for the worker itself."));
 
   public static final Setting<Size> LEAST_SIZE =
       declare(
@@ -425,7 +425,7 @@ public final class JobSettings {
               .method("env")
               .section(RESOURCES)
               .help(
-                  "Set an environment variable for the command. VALUE may contain placeholders. A NAME alone passes on your own value. Can be repeated."));
+                  "Set an environment variable for the command. VALUE may contain placeholders. With only NAME, the command gets the value from your environment. Can be repeated."));
 
   public static final Setting<String> CONTAINER =
       declare(
@@ -451,7 +451,7 @@ public final class JobSettings {
                   name ->
                       "must be apptainer, singularity, podman or docker, not '%s'.".formatted(name))
               .help(
-                  "The program that runs --container: apptainer, singularity, podman or docker. Default: the first of these that works on the host, preferring one that has the image, but never docker on Slurm."));
+                  "The program that runs --container: apptainer, singularity, podman or docker. Default: the first of these that works on the host, preferring a program that already has the image. On Slurm, the default is never docker."));
 
   public static final Setting<List<String>> CONTAINER_ARG =
       declare(
@@ -470,7 +470,7 @@ public final class JobSettings {
                                   "-i?[dt][dit]*|--(detach|tty|name|restart|entrypoint|init|pid|rm)(=.*)?")),
                   "cannot pass --detach, --tty, --name, --restart, --entrypoint, --init, --pid or --rm, because Gleaner starts, signals and removes the containers itself.")
               .help(
-                  "Pass a further argument to the engine when it starts a container, as in --container-arg=--volume=/data:/data. Can be repeated."));
+                  "Pass an extra argument to the container engine when it starts a container, as in --container-arg=--volume=/data:/data. Can be repeated."));
 
   public static final Setting<String> CONTAINER_FILE =
       declare(
@@ -500,7 +500,7 @@ public final class JobSettings {
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0,
                   "must name a folder. If it was given as a variable, that variable is empty.")
               .help(
-                  "Run commands with this conda environment, virtual environment or other folder. DIR/bin comes first on their PATH. DIR is copied once to each SSH host that does not see it. If DIR is not an environment and has a script named prepare, that script runs once on each host."));
+                  "Run commands with this conda environment, virtual environment or other folder. DIR/bin comes first on the commands' PATH. DIR is copied once to each SSH host that does not share it with this machine. If DIR is not an environment and has a script named prepare, that script runs once on each host."));
 
   public static final Setting<List<String>> SEND =
       declare(
@@ -511,7 +511,7 @@ public final class JobSettings {
                   files -> files.stream().noneMatch(it -> it.isEmpty() || it.indexOf('\0') >= 0),
                   "must name a file or a folder.")
               .help(
-                  "Copy this file or folder, such as a script, to each SSH host or pod that does not already see it. Can be repeated."));
+                  "Copy this file or folder, such as a script, to each SSH host or pod that does not share it with this machine. Can be repeated."));
 
   public static final Setting<List<String>> SEND_INPUT =
       declare(
@@ -544,7 +544,7 @@ public final class JobSettings {
               .method("maxLease")
               .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
-                  "Let leases grow up to this duration: an item that has run for 30s survives a loss of contact for as long as it has run, and at least 3 minutes. Leases do not grow with --speculate. Default: "
+                  "Limit how long a worker keeps a running item while it cannot reach the servers (the item's lease). After an item has run for 30s, its lease grows to its running time or 3 minutes, whichever is longer, up to this limit. Leases do not grow with --speculate. Default: "
                       + SettingType.DURATION.describe(RUN_MAX_LEASE)
                       + " for gleaner run, and "
                       + SettingType.DURATION.describe(WORKER_MAX_LEASE)
@@ -561,7 +561,7 @@ public final class JobSettings {
               .resuming(FIXED)
               .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
-                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}, which grows for long items (see --max-lease)."));
+                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}, which grows for long-running items (see --max-lease)."));
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       declare(
@@ -598,7 +598,7 @@ public final class JobSettings {
               .field("onExit")
               .method("onExit")
               .help(
-                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without using up an attempt), Wait:D (like Ignore, and start no items for duration D; if other items succeed meanwhile, only the item that keeps exiting with this code waits), FailJob (fail the whole Job) or Succeed (treat the item as done, as for grep's 1). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
+                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without using up an attempt), Wait:D (like Ignore, and start no items for duration D; if other items succeed meanwhile, only the item that keeps exiting with this code waits), FailJob (fail the whole Job) or Succeed (treat the item as done, as for grep's exit code 1). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
 
   /** The value is the minimum time between two starts in microseconds, or 0 for no limit. */
   public static final Setting<Long> RATE =
@@ -673,7 +673,7 @@ public final class JobSettings {
                   items -> items >= 0 && items <= Chunk.SIZE && items % Byte.SIZE == 0,
                   "must be a multiple of 8 up to 512, or 0 for none.")
               .help(
-                  "Maximum number of items that share one queue message, called a chunk: a multiple of 8 up to 512, or 0 for no chunks. Workers split a chunk if its items take more than about 100 ms. A Job has no chunks with --rate, --speculate, --longest-first, --largest-first or a placeholder in a resource request. Default: 32 if run starts a command for each item, and for a fill by compose or the Kubernetes manifests; otherwise 512."));
+                  "Maximum number of items that share one queue message, called a chunk. N is a multiple of 8 up to 512, or 0 for no chunks. Workers split a chunk if its items take more than about 100 ms. A Job has no chunks with --rate, --speculate, --longest-first, --largest-first or a placeholder in a resource option such as --item-cpus. Default: 512, but 32 if gleaner run starts a command for each item, or if compose or the Kubernetes manifests fill the Job."));
 
   public static final Setting<String> LONGEST_FIRST =
       declare(

@@ -20,7 +20,7 @@ final class AllocationOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Exit with 75 within this duration, as in a batch job. The worker takes no item that would not finish in time, judging by earlier items, and returns those that are still running at the end. Default: no limit.")
+          "Exit with code 75 within this duration, such as the time limit of a batch job. The worker takes an item only if the durations of earlier items suggest that it will finish in time. Items that are still running at the limit return to the queue. Default: no limit.")
   private @Nullable Duration timeLimit;
 
   @Option(
@@ -49,7 +49,7 @@ final class AllocationOptions {
       hidden = true,
       paramLabel = "PREFIX",
       description =
-          "The path with which this worker's files begin in the folder of a run on Slurm.")
+          "On Slurm, the common path prefix of this worker's files in the folder that it shares with gleaner run.")
   private @Nullable Path slurmFiles;
 
   boolean isOnSlurm() {

@@ -64,7 +64,7 @@ final class LaunchOptions {
       names = "--host",
       hidden = true,
       paramLabel = "NAME",
-      description = "The name by which the run knows this machine.")
+      description = "The name that gleaner run uses for this worker's machine.")
   private @Nullable String host;
 
   @Option(
@@ -72,7 +72,7 @@ final class LaunchOptions {
       hidden = true,
       paramLabel = "DIR",
       description =
-          "The folder that records the workers that run beside their run and die with it.")
+          "The folder that lists the workers that are on the same machine as their gleaner run and end with it.")
   private @Nullable Path localWorkers;
 
   @Option(

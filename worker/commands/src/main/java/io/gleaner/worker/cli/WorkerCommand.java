@@ -117,13 +117,13 @@ final class WorkerCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Stop the running commands and exit once the ledger has been unreachable, or the Job has had no run, for this duration. Default: no limit with --broker and --ledger; a worker that joined a run's embedded servers exits when that run is over.")
+          "Stop the running commands and exit if, for this duration, Redis has been unreachable or the Job has had no coordinator, such as gleaner run. Default: no limit with --broker and --ledger. A worker that uses the private Redis of a gleaner run exits when that run is over.")
   private @Nullable Duration orphanTimeout;
 
   @Option(
       names = "--stay",
       description =
-          "Do not exit when the Job ends, is suspended or is deleted. Wait for the next list of this name, a retry or a resume, until the worker is stopped.")
+          "Do not exit when the Job ends, is suspended or is deleted. Instead, wait until a Job of this name is filled again, retried or resumed.")
   private boolean stay;
 
   @Mixin private final LaunchOptions launch = new LaunchOptions();
@@ -141,7 +141,7 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--quiet",
       description =
-          "Leave out the routine messages about joining a Job and its successful end. Waits, warnings, failures and the commands' own output remain.")
+          "Leave out the routine messages about joining a Job and its successful end. Messages about waiting, warnings, failures and the commands' own output remain.")
   private boolean quiet;
 
   @Option(

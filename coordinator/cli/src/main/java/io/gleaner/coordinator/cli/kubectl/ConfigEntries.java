@@ -28,20 +28,20 @@ final class ConfigEntries {
       names = "--from-literal",
       paramLabel = "KEY=VALUE",
       description =
-          "Add an entry. Other users can see a command line, so take a password from a file.")
+          "Add an entry to the ConfigMap or Secret. Other users can see a command line, so use --from-file for a password.")
   private final List<String> literals = new ArrayList<>();
 
   @Option(
       names = "--from-file",
       paramLabel = "[KEY=]FILE",
       description =
-          "Add a file's contents; - is standard input. The default key is the file's name.")
+          "Add a file's contents to the ConfigMap or Secret; - is standard input. The default key is the file's name.")
   private final List<String> files = new ArrayList<>();
 
   @Option(
       names = "--from-env-file",
       paramLabel = "FILE",
-      description = "Add an entry for each KEY=VALUE line of a file.")
+      description = "Add an entry to the ConfigMap or Secret for each KEY=VALUE line of a file.")
   private final List<String> envFiles = new ArrayList<>();
 
   boolean isEmpty() {

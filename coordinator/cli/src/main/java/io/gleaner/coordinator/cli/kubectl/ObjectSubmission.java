@@ -50,7 +50,7 @@ final class ObjectSubmission {
       fallbackValue = "true",
       paramLabel = "client|server",
       description =
-          "Check the objects and change nothing. They are compared with the stored ones if a coordinator is available: client never compares, and server always does.")
+          "Check the objects and change nothing. With server, also compare them with the stored objects; with client, do not. Without a value, compare them if a coordinator is available.")
   private DryRun dryRun = DryRun.NONE;
 
   @Option(

@@ -60,7 +60,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
       arity = "1..*",
       split = ",",
       description =
-          "Cancel only the items with these numbers, counted from 1. The other items continue. A message of --from-queue is given up, also if it has failed, and no later round runs it.")
+          "Cancel only the items with these numbers, counted from 1. The other items continue. With --from-queue, a message that has already failed can be cancelled too, and later runs skip a cancelled message.")
   private final List<Long> numbers = new ArrayList<>();
 
   @Spec

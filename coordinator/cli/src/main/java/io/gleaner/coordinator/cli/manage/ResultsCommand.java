@@ -54,7 +54,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   @Option(
       names = "--take-over",
       description =
-          "Collect the waiting results and their files here, although the Job collects them elsewhere. The Job's coordinator will lack these results unless it can read this machine's files.")
+          "Collect the waiting results and their files on this machine, although the Job normally collects them elsewhere. The Job's coordinator will lack these results unless it can read this machine's files.")
   private boolean takeOver;
 
   @Override

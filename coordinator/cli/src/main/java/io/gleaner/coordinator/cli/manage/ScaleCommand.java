@@ -37,14 +37,14 @@ public final class ScaleCommand extends CommonOptions implements Runnable {
       names = {"-p", "--parallelism", "--replicas"},
       paramLabel = "N",
       description =
-          "For a run, the new value of its -p, with the same meaning as when the run started. For an applied Job, the number of workers; 0 stops all of them.")
+          "For a Job of gleaner run, the new value of -p, with the same meaning as when the run started. For an applied Job, the number of workers; 0 stops all of them.")
   private @Nullable Integer parallelism;
 
   @Option(
       names = "--rate",
       paramLabel = "N/s",
       description =
-          "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h) across all workers, or lift the limit with none. Works on any unfinished Job, and holds until the next run or fill.")
+          "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h) across all workers, or remove the limit with --rate none. This works on any unfinished Job, and lasts until the Job's next run or fill.")
   private @Nullable String rate;
 
   @Override

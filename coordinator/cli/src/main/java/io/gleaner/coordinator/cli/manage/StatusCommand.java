@@ -86,7 +86,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   @Option(
       names = "--servers",
       description =
-          "List all Jobs on the configured servers, including those without a state folder on this machine. The Redis user needs SCAN, and in a cluster also CLUSTER NODES.")
+          "List all Jobs on the configured servers, including those without a state folder on this machine. The Redis user needs permission for SCAN, and in a Redis Cluster also for CLUSTER NODES.")
   private boolean onServers;
 
   /** Lets the Python package, which is about to run the Job, replace a silent owner. */

@@ -38,7 +38,7 @@ public final class BlockOptions {
       names = {"--pipepart", "--pipe-part"},
       hidden = true,
       description =
-          "Like --pipe, but a block ends after its size is reached, and by default a file is divided according to the number of slots.")
+          "Like --pipe, but a block ends just after the block size instead of just before it. By default, the block size depends on how many commands run at once.")
   private boolean pipePart;
 
   @Option(

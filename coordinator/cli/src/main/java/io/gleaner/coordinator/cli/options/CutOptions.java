@@ -41,7 +41,7 @@ public final class CutOptions {
       names = "--colsep",
       paramLabel = "REGEX",
       description =
-          "Split each line into columns at this expression: {1} is the first. With --csv, the"
+          "Split each line into columns at this regular expression; {1} is the first column. With --csv, this option sets the"
               + " separator character.")
   private @Nullable String separator;
 
@@ -72,7 +72,7 @@ public final class CutOptions {
   @Option(
       names = {"-r", "--no-run-if-empty"},
       description =
-          "Skip blank lines also where they would count: in groups of lines, in several lists and with --raw-items.")
+          "Skip blank lines even where they are normally kept: when lines are grouped (-N, -X), when several lists are combined, and with --raw-items.")
   private boolean skipBlank;
 
   @Option(
@@ -88,14 +88,14 @@ public final class CutOptions {
   @Option(
       names = "--raw-items",
       description =
-          "Keep every byte of the input: carriage returns, byte order marks and blank lines. This cannot be changed for an existing Job.")
+          "Keep every byte of the input, including carriage returns, byte order marks and blank lines. This cannot be changed for an existing Job.")
   private boolean raw;
 
   @Option(
       names = {"-N", "--max-args"},
       paramLabel = "K",
       description =
-          "Give each command K lines, as {1} to {K}; the last may get fewer. With 0, run the"
+          "Give each command K lines, as {1} to {K}; the last command may get fewer. With 0, run the"
               + " command once for each line without passing the line.")
   private @Nullable Integer maxArgs;
 
@@ -110,7 +110,8 @@ public final class CutOptions {
       names = {"-L", "--max-lines"},
       paramLabel = "K",
       hidden = true,
-      description = "Give each command K lines. With --pipe, each group of K lines stays in one block.")
+      description =
+          "Give each command K lines. With --pipe, each group of K lines stays in one block.")
   private @Nullable Integer maxLines;
 
   @Option(
@@ -122,14 +123,15 @@ public final class CutOptions {
   @Option(
       names = "-m",
       hidden = true,
-      description = "Give each command many items, and divide the items among the slots.")
+      description =
+          "Give each command many items, and divide the items among the commands that run at once.")
   private boolean fillAndSpread;
 
   @Option(
       names = "--xargs",
       hidden = true,
       description =
-          "Give each command as many items as fit, without dividing them among the slots.")
+          "Give each command as many items as fit on its command line. Unlike -m, do not divide them among the commands that run at once.")
   private boolean fill;
 
   @Mixin private final BlockOptions blocks = new BlockOptions();

@@ -90,7 +90,7 @@ public final class ItemOptions {
   @Option(
       names = "--refresh",
       description =
-          "Bring a named Job up to date: run the items that are new, have failed, or whose cells, inputs or output have changed, and give the results of the whole list.")
+          "Bring a named Job up to date: run only the items that are new, failed or changed, and give the results of the whole list. An item has changed if its table cells, input files or output file have changed.")
   public boolean refresh;
 
   /**
@@ -106,7 +106,7 @@ public final class ItemOptions {
       names = "--key",
       paramLabel = "COLUMN",
       description =
-          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Messages then name a row by this column. Can be repeated.")
+          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Gleaner's messages then show this column instead of the row. Can be repeated.")
   public List<KeyColumn> key = new ArrayList<>();
 
   /** Set for a run that is started again, whose pipe an earlier run has stored to its end. */

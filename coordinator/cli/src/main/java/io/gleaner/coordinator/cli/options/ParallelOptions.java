@@ -44,7 +44,7 @@ public final class ParallelOptions {
       paramLabel = "WHEN",
       hidden = true,
       description =
-          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. Each item then has one attempt by default. Default: never.")
+          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. With --halt, each item has one attempt by default. Default: never.")
   private String halt = "never";
 
   @Option(

@@ -22,7 +22,7 @@ public final class ParallelismOptions {
       paramLabel = "N",
       converter = PlainNumber.class,
       description =
-          "Number of items to run at once. With -c, --speculate, a Java handler or --on kubernetes, N is the number of workers instead, and each worker runs -c items at once. With --ssh, N is always the number of items. Default: the number of processors, or as many items as --item-cpus, --item-memory and --item-gpus let fit.")
+          "Number of items to run at once. With -c, --speculate, a Java handler or --on kubernetes, N is the number of workers instead, and each worker runs -c items at once. With --ssh, N is always the number of items. Default: the number of processors, or as many items as fit on the machine, given --item-cpus, --item-memory and --item-gpus.")
   private @Nullable Integer parallelism;
 
   @Option(

@@ -27,21 +27,21 @@ public final class QueueOptions {
       names = "--from-broker-file",
       paramLabel = "FILE",
       description =
-          "Read the URI of that queue's broker and virtual host from FILE. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
+          "Read from FILE the URI of the RabbitMQ server and virtual host that hold the queue of --from-queue. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
   private @Nullable String brokerFile;
 
   @Option(
       names = "--message-log",
       paramLabel = "FILE",
       description =
-          "Keep the messages of --from-queue in FILE, which is their only copy once they are taken. Default: JOB.messages.jsonl in the working folder.")
+          "Keep the messages of --from-queue in FILE. Once a message has been taken from the queue, FILE holds its only copy. Default: JOB.messages.jsonl in the working folder.")
   private @Nullable Path log;
 
   @Option(
       names = "--until",
       paramLabel = "end|D",
       description =
-          "With --from-queue, take messages until one has the header gleaner-end, or until none has come for a duration such as 30s. Default: take those that are waiting.")
+          "With --from-queue, take messages until one has the header gleaner-end, or until none has come for a duration such as 30s. Default: take only the messages that are already in the queue.")
   private @Nullable String until;
 
   boolean isGiven() {

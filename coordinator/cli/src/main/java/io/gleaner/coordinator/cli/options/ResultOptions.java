@@ -41,7 +41,7 @@ public final class ResultOptions {
       names = "--results",
       paramLabel = "FILE|DIR/",
       description =
-          "Write results to this file instead of standard output: a table if its name ends in .csv or .tsv, otherwise JSON Lines. A name that ends in a slash gets a folder per item, with its output, standard error and exit code.")
+          "Write results to this file instead of standard output: a table if its name ends in .csv or .tsv, otherwise JSON Lines. If the name ends in a slash, each item gets a folder there, with its output, standard error and exit code.")
   void setResults(String name) {
     results = Path.of(name);
     folder = name.endsWith("/");
@@ -50,7 +50,7 @@ public final class ResultOptions {
   @Option(
       names = "--line-buffer",
       description =
-          "Print each line as soon as its item writes it. Lines of attempts that fail later appear too. -u and --ungroup do the same.")
+          "Print each line as soon as its item writes it. This includes the lines of attempts that later fail. -u and --ungroup do the same.")
   private boolean lineBuffer;
 
   /** GNU parallel's other names for it. An array, because picocli allows those to repeat. */
@@ -63,7 +63,7 @@ public final class ResultOptions {
   @Option(
       names = "--raw-cells",
       description =
-          "Write the cells of a table unchanged. By default, a cell that a spreadsheet would run as"
+          "Write the cells of a --results table unchanged. By default, a cell that a spreadsheet would run as"
               + " a formula gets a leading apostrophe.")
   private boolean rawCells;
 

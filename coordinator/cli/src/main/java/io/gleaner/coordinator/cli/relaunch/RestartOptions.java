@@ -14,7 +14,7 @@ public final class RestartOptions {
   @Option(
       names = "--run",
       description =
-          "Also start the Job's run again if it has stopped, with its stored command line, input and working folder, and exit as that run does.")
+          "If the Job's gleaner run has stopped, also start it again with its stored command line, input and working folder. Exit with the exit code of that run.")
   private boolean run;
 
   @Option(names = "--detach", description = "With --run, continue in the background.")

@@ -60,13 +60,13 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--no-seal",
       description =
-          "Leave the Job open for more items. To add some, fill the Job again with the earlier items followed by the new ones. The Job cannot complete before gleaner seal, or a fill without this option.")
+          "Leave the Job open for more items. To add some, fill the Job again with the earlier items followed by the new ones. The Job cannot complete until you run gleaner seal, or fill it without this option.")
   private boolean noSeal;
 
   @Option(
       names = "--missing",
       description =
-          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless. The Job keeps the settings that are not given.")
+          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless. Settings that you do not give keep their current values.")
   private boolean missing;
 
   @Option(
@@ -84,7 +84,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--redo-all",
       description =
-          "Start the Job anew, so that all items run again. The earlier results are saved first, and the last five sets are kept. Repeating the command continues a redo that has not ended.")
+          "Start the Job anew, so that all items run again. The earlier results are saved first, and the last five sets of results are kept. If the new Job is unfinished, repeating the command continues it.")
   private boolean redoAll;
 
   @Mixin private final FillOptions options = new FillOptions();

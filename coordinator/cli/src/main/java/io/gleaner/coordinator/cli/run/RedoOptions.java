@@ -14,7 +14,7 @@ public final class RedoOptions {
   @Option(
       names = "--new-command",
       description =
-          "Keep the results of finished items although the command, its folder, a script or a variable has changed. Without --refresh, also keep them although their inputs have changed or their outputs are missing.")
+          "Keep the results of finished items although the command, its folder, a script or a variable has changed. Without --refresh, also keep the results of items whose input files have changed or whose output files are missing.")
   boolean newCommand;
 
   @Option(
@@ -22,13 +22,13 @@ public final class RedoOptions {
       paramLabel = "N",
       split = ",",
       description =
-          "With --refresh, run the finished item at this position of the list again, counting from 1. Can be repeated. The word missing stands for the items whose results are lost.")
+          "With --refresh, run the finished item at this position of the list again, counting from 1. Can be repeated. --redo missing runs the items whose results were lost.")
   private List<String> items = new ArrayList<>();
 
   @Option(
       names = "--redo-all",
       description =
-          "With --refresh or --discard-results, run all finished items again. Repeating the command continues an unfinished redo.")
+          "With --refresh or --discard-results, run all finished items again. If that run is interrupted or fails, repeating the command continues it instead of starting over.")
   private boolean all;
 
   Redo redo() {

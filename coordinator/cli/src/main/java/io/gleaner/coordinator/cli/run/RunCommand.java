@@ -103,7 +103,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       names = "--job",
       paramLabel = "NAME",
       description =
-          "Name of the Job, under which its results are kept. Add --refresh, and repeating the command runs only what is left to do. Default: a generated name.")
+          "Name of the Job, under which its results are kept. If you add --refresh, repeating the command runs only the new, unfinished, failed and changed items. Default: a generated name.")
   private @Nullable JobName job;
 
   @Mixin private final ParallelismOptions parallelism = new ParallelismOptions();
@@ -113,13 +113,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Option(
       names = "--dry-run",
       description =
-          "Print the command for each item, one per line, without running anything. With --refresh, --update or --when-newer, print only those that would run.")
+          "Print the command for each item, one per line, without running anything. With --refresh, --update or --when-newer, print only the commands that would run.")
   private boolean dryRun;
 
   @Option(
       names = "--detach",
       description =
-          "Return once the Job is under way, and continue in the background, also after logout. Use gleaner attach to see its progress and results.")
+          "Return once the Job has started. The run continues in the background, even after you log out. Use gleaner attach to see its progress and results.")
   private boolean detach;
 
   @Mixin private final RelaunchOptions relaunch = new RelaunchOptions();

@@ -16,19 +16,22 @@ final class ClusterServerOptions {
   @Option(
       names = "--server-memory",
       paramLabel = "QUANTITY",
-      description = "Memory limit of that Redis. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Memory limit of the Redis that the run starts in the namespace. Default: ${DEFAULT-VALUE}.")
   private String memory = ServerSettings.DEFAULT.memory();
 
   @Option(
       names = "--server-storage",
       paramLabel = "QUANTITY",
-      description = "Size of that Redis's volume. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Volume size of the Redis that the run starts in the namespace. Default: ${DEFAULT-VALUE}.")
   private String storage = ServerSettings.DEFAULT.storage();
 
   @Option(
       names = "--server-storage-class",
       paramLabel = "NAME",
-      description = "Storage class of that Redis's volume. Default: the cluster's default class.")
+      description =
+          "Storage class for the volume of the Redis that the run starts in the namespace. Default: the cluster's default class.")
   private @Nullable String storageClass;
 
   boolean isGiven() {

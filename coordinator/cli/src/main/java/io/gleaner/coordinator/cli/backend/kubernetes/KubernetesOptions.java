@@ -29,7 +29,7 @@ public final class KubernetesOptions implements BackendOptions {
       names = "--pod-template",
       paramLabel = "FILE",
       description =
-          "A pod in YAML or JSON on which the workers' pods are based, for volumes, secrets, node selectors, tolerations, a service account and labels.")
+          "A pod manifest in YAML or JSON on which the workers' pods are based. Use it to add volumes, secrets, node selectors, tolerations, a service account and labels.")
   private @Nullable Path template;
 
   @Mixin private final ClusterServerOptions server = new ClusterServerOptions();

@@ -36,21 +36,21 @@ public final class SlurmOptions implements BackendOptions {
       paramLabel = "OPTIONS",
       parameterConsumer = Verbatim.class,
       description =
-          "Options for sbatch, such as '--partition=long --time=4:00:00'. Without any, a run inside an allocation uses that allocation's nodes. Can be repeated.")
+          "Options for sbatch, such as '--partition=long --time=4:00:00'. Without this option, a run that is started inside a Slurm allocation uses that allocation's nodes. Can be repeated.")
   private final List<String> sbatch = new ArrayList<>();
 
   @Option(
       names = "--slurm-address",
       paramLabel = "HOST[:PORT]",
       description =
-          "The address at which nodes reach this machine, or only :PORT. Default: each of its addresses, and a free port.")
+          "The address at which Slurm's nodes reach this machine. Write :PORT to set only the port. Default: each of this machine's addresses, and a free port.")
   private @Nullable String address;
 
   @Option(
       names = "--slurm-cpu-memory",
       paramLabel = "SIZE",
       description =
-          "The memory that comes with each CPU, on a site that forbids sbatch's --mem. Allocations then ask for enough CPUs to cover --item-memory.")
+          "The memory that Slurm grants with each CPU. Use this on a cluster that forbids sbatch's --mem. Allocations then ask for enough CPUs to cover --item-memory.")
   private @Nullable String cpuMemory;
 
   @Option(
@@ -63,7 +63,8 @@ public final class SlurmOptions implements BackendOptions {
   @Option(
       names = "--slurm-idle",
       paramLabel = "D",
-      description = "Give an allocation back after it has had no item for this long. Default: 30s.")
+      description =
+          "Release a Slurm allocation after it has had no item to run for this duration. Default: 30s.")
   private @Nullable Duration idleTimeout;
 
   @Option(
@@ -78,7 +79,7 @@ public final class SlurmOptions implements BackendOptions {
   @Option(
       names = "--slurm-requeue",
       description =
-          "In a run that is itself a batch job, requeue that job at its time limit until the Job has ended. Needs --job.")
+          "If gleaner run is itself in a Slurm batch job, requeue that batch job at each time limit until Gleaner's Job has ended. Needs --job.")
   private boolean requeue;
 
   private boolean parallelismGiven;

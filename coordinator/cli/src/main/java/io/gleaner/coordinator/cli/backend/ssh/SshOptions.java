@@ -34,7 +34,7 @@ public final class SshOptions implements BackendOptions {
       names = {"-S", "--ssh"},
       paramLabel = "HOSTS",
       description =
-          "Run items on these hosts, separated by commas, through your own ssh. Nothing needs to be installed there. N/HOST runs N items at once on that host, and : is this machine. Default: one item per processor of each host. -p sets the total for all hosts, and -j the number for each.")
+          "Run items on these hosts, separated by commas, through your own ssh. Nothing needs to be installed there. N/HOST runs N items at once on that host. A colon (:) as a host means this machine. Default: one item per processor of each host. -p sets the number of items at once for all hosts together, and -j for each host.")
   private final List<String> lists = new ArrayList<>();
 
   @Option(
@@ -47,7 +47,7 @@ public final class SshOptions implements BackendOptions {
       names = "--setup",
       paramLabel = "COMMAND",
       description =
-          "Run this once in each host's login shell before its workers start, as in 'module load python'. Commands inherit the variables that it exports.")
+          "Run this once in each host's login shell before its workers start, as in 'module load python'. The items' commands inherit the variables that COMMAND exports.")
   private @Nullable String setup;
 
   @Option(
