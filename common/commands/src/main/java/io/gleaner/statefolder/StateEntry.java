@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * text. A name belongs to the first entry that it matches.
  */
 public enum StateEntry {
-  DRAFT("*.new", UNSYNCED, "the next content of a note, until it is renamed"),
+  DRAFT("*.new", UNSYNCED, "the new content of a small file, until it is renamed into place"),
   BEING_REMOVED(OwnPath.BEING_REMOVED + "*", UNSYNCED, "an entry that is being deleted"),
 
   LARGE_OUTPUTS(
@@ -36,14 +36,22 @@ public enum StateEntry {
       "the large outputs of the results, each with its CRC-32C",
       KEPT_ON_UPDATE),
   RESULTS("results-UID", SYNCED, "the log of results", KEPT_ON_UPDATE, COPIED_ON_TAKEOVER),
-  EARLIER("earlier-UID", CHECKED_NOTE, "what the log has from earlier versions of the list"),
-  ITEMS("items-UID", SYNCED, "the copy of a piped or planned list", COPIED_ON_TAKEOVER),
+  EARLIER(
+      "earlier-UID",
+      CHECKED_NOTE,
+      "which results in the log come from earlier versions of the list"),
+  ITEMS(
+      "items-UID",
+      SYNCED,
+      "a copy of a list that was piped in, or computed for a rerun",
+      COPIED_ON_TAKEOVER),
   ORDER("order-UID", SYNCED, "the order in which sorted items start"),
-  SORTING("sorting-*-UID", UNSYNCED, "the drafts of that order"),
+  SORTING("sorting-*-UID", UNSYNCED, "temporary files for sorting the items"),
   ATTEMPTS("attempts-UID", UNSYNCED, "the logs of attempts, and uncollected large outputs"),
-  PAST_LOGS("past-UID", UNSYNCED, "the logs of items that the ledger no longer has"),
+  PAST_LOGS(
+      "past-UID", UNSYNCED, "the logs of items that were done in earlier versions of the list"),
   STAMPS("stamps-UID", UNSYNCED, "the versions of the items' inputs and outputs"),
-  PLAN("plan-UID", CHECKED_NOTE, "the checksum of the planned list, and any unfinished redo"),
+  PLAN("plan-UID", CHECKED_NOTE, "the checksum of a rerun's list, and any unfinished redo"),
   INPUTS("inputs-UID", CHECKED_NOTE, "the inputs that a refresh has declared", KEPT_ON_UPDATE),
   WORKING_FOLDER(
       "folder-UID",
@@ -57,33 +65,36 @@ public enum StateEntry {
       "the digests of the scripts and variables that made the results",
       KEPT_ON_UPDATE,
       KEPT_ON_REFRESH),
-  NOTES("notes-UID", CHECKED_NOTE, "the list of the checked notes that the Job must have"),
+  NOTES("notes-UID", CHECKED_NOTE, "the names of the Job's checked notes, to detect a missing one"),
   ENDED("ended-UID", CHECKED_HINT, "how much of the log the last finished run has printed"),
-  COMMAND("command-UID", UNSYNCED, "the command, for workers"),
+  COMMAND("command-UID", UNSYNCED, "the command that the workers run"),
   CLUSTER("cluster-UID", NOTE, "the cluster to which the Job was applied"),
-  REPUBLISH("republish-UID", NOTE, "a mark that the queue may lack items"),
-  NEXT("next-UID", CHECKED_NOTE, "a mark that the next version of the Job inherits these files"),
-  REDONE("redone-UID", NOTE, "a mark that a redo replaces the Job, and saves its results"),
-  NEXT_FILES("list-draft-UID", SYNCED, "the files that were prepared for the next version"),
-  NEXT_PARAMETERS("list-parameters-UID", CHECKED_NOTE, "the parameters of the next version"),
+  REPUBLISH("republish-UID", NOTE, "a marker that published items may be missing from the queue"),
+  NEXT(
+      "next-UID",
+      CHECKED_NOTE,
+      "a marker that the Job's next version inherits this version's files"),
+  REDONE("redone-UID", NOTE, "a marker that a redo is replacing the Job and saving its results"),
+  NEXT_FILES("list-draft-UID", SYNCED, "the files that were prepared for the Job's next version"),
+  NEXT_PARAMETERS("list-parameters-UID", CHECKED_NOTE, "the parameters of the Job's next version"),
   NEXT_LIST("list-UID", SYNCED, "the next version's list, as releases before 0.3.0 left it"),
   SHOWN_TABLE(
       "shown-table-*-UID",
       UNSYNCED,
-      "the digest of a table that the Job has written",
+      "the digest of a table of results that the Job has written",
       KEPT_ON_UPDATE,
       KEPT_ON_REFRESH,
       COPIED_ON_TAKEOVER),
   SHOWN_FILE(
       "shown-file*-UID",
       UNSYNCED,
-      "the results that a redirected standard output has",
+      "which results were printed to a redirected standard output",
       KEPT_ON_UPDATE,
       COPIED_ON_TAKEOVER),
   SHOWN_TERMINAL(
       "shown-terminal-UID",
       UNSYNCED,
-      "the results that a terminal has shown",
+      "which results were printed to a terminal",
       KEPT_ON_UPDATE,
       COPIED_ON_TAKEOVER),
   SHOWN_FOLDER(
@@ -107,31 +118,37 @@ public enum StateEntry {
   OLD_HELD("held-UID", SYNCED, "the outputs that release 0.1.0-SNAPSHOT (2026-11-28) held back"),
   OLD_KNOWN("known-UID", UNSYNCED, "an index that releases before 0.3.0 made for an update"),
 
-  SET_ASIDE("set-aside", SYNCED, "the files of Jobs with results that the ledger does not know"),
+  SET_ASIDE(
+      "set-aside", SYNCED, "the results and other files of Jobs that the ledger does not know"),
   SAVED_RESULTS("saved-results", SYNCED, "the results of the last five Jobs that a redo replaced"),
-  SUSPENDED("suspended", NOTE, "the uid of a suspended Job, until its successor is suspended"),
+  SUSPENDED(
+      "suspended", NOTE, "the uid of a suspended Job, so that its next version is suspended too"),
   TOLD_OF_ROUNDS(
-      "told-of-rounds", HINT, "a mark that a fill has said that it prints earlier rounds"),
-  KEY_COLUMNS("key-columns", CHECKED_NOTE, "the columns that name the rows of a table"),
+      "told-of-rounds",
+      HINT,
+      "a marker that a fill has warned that it prints the results of earlier rounds again"),
+  KEY_COLUMNS("key-columns", CHECKED_NOTE, "the columns that identify each row of an input table"),
   STORED_RUN("run.json", HINT, "the command line of the last run"),
   CALL("call", HINT, "the digest of an unnamed run's command line"),
   LAST_SEEN("last-seen", HINT, "the Job's state when its last run ended"),
   PROGRESS("progress.json", HINT, "the progress, for commands on other nodes"),
-  PAGE_KEY("page-key", HINT, "the key of the web page"),
+  PAGE_KEY("page-key", HINT, "the access key of the run's web page"),
   DETACHED_LOG("run.log", UNSYNCED, "the messages of a detached run"),
   DETACHED_INPUT("input", UNSYNCED, "the piped input of a detached run"),
   CHECKPOINT_FOLDERS(
-      "checkpoint-folders", CHECKED_NOTE, "the folders of checkpoints, which go with the Job"),
+      "checkpoint-folders",
+      CHECKED_NOTE,
+      "the paths of the checkpoint folders, which are deleted with the Job"),
   OUTPUT_FOLDERS(
       "output-folders",
       UNSYNCED,
-      "the folders with partial outputs, which go with the Job, and the uids that mark those"),
+      "the folders and uids of partial outputs, which are deleted with the Job"),
   PLACED_FILES(
-      "placed-files", UNSYNCED, "the files that items have put in place, with their versions"),
+      "placed-files", UNSYNCED, "the paths and versions of the items' finished output files"),
   REPLACED_FILES(
       "replaced-files",
       UNSYNCED,
-      "the files that outputs have replaced before all items were known"),
+      "a list of files that outputs have replaced, and that may be inputs of later items"),
   FILE_PATTERNS("file-patterns", CHECKED_HINT, "the last run's patterns of outputs and inputs"),
   WORKER_LOGS("logs", UNSYNCED, "what the workers themselves have printed", REMOVED_ON_REFRESH),
   LOCAL_WORKERS("local-workers", UNSYNCED, "the locks of local workers", REMOVED_ON_TAKEOVER),
@@ -140,27 +157,31 @@ public enum StateEntry {
   SSH_WORKERS("ssh-*", NOTE, "the workers that may be running on an SSH host"),
   SLURM_RUN("slurm-run-*", NOTE, "the shared folder of a run on Slurm"),
   SLURM_BATCH_JOB("slurm-batch-job", HINT, "the Slurm job of a run that is itself a batch job"),
-  SLURM_REQUEUE("slurm-requeue", HINT, "the number of batch jobs without progress"),
-  CLUSTER_SERVER("kubernetes-server.json", NOTE, "the Job's private server in a cluster"),
+  SLURM_REQUEUE(
+      "slurm-requeue", HINT, "the number of consecutive Slurm batch jobs without progress"),
+  CLUSTER_SERVER(
+      "kubernetes-server.json",
+      NOTE,
+      "a record of the Job's private server in a Kubernetes cluster"),
   WORKER_COMMAND("worker-*.command", HINT, "the command of one worker of an applied Job"),
   ITEM_KEYS("keys", NOTE, "the JSON keys that an applied Job's command uses"),
   PYTHON("python", SYNCED, "the files of the Python package", KEPT_FOR_CLIENT),
 
   LOCK("lock", UNSYNCED, "the lock of the folder's owner"),
-  OWNERS("owners", SYNCED, "the owner's generation and heartbeat"),
-  OWNER_PID("coordinator.pid", HINT, "the owner's process id"),
+  OWNERS("owners", SYNCED, "the sequence number and heartbeat of the folder's owner"),
+  OWNER_PID("coordinator.pid", HINT, "the process id of the folder's owner"),
   UPGRADE_LOCK(
       "upgrade.lock",
       UNSYNCED,
       "the lock for converting files of release 0.1.0-SNAPSHOT (2026-11-28)"),
   REDIS("redis", SYNCED, "the data of the embedded Redis", COPIED_ON_TAKEOVER),
-  REDIS_REPLACED("redis.replaced", SYNCED, "that data, while a takeover replaces it"),
+  REDIS_REPLACED("redis.replaced", SYNCED, "the old data of the embedded Redis, during a takeover"),
   REDIS_CONFIGURATION("redis.conf", HINT, "the configuration of the embedded Redis"),
   REDIS_URI("redis.uri", HINT, "the address of the embedded Redis", REMOVED_ON_TAKEOVER),
   REDIS_PID("redis.pid", UNSYNCED, "the process id of the embedded Redis"),
-  REDIS_PROGRAM("redis.program", HINT, "the server program that has written the data"),
+  REDIS_PROGRAM("redis.program", HINT, "which server program has written the embedded Redis' data"),
   REDIS_LOG("redis.log", UNSYNCED, "the log of the embedded Redis"),
-  REDIS_OLD_LOG("redis.log.1", UNSYNCED, "the log of its previous start"),
+  REDIS_OLD_LOG("redis.log.1", UNSYNCED, "the log of the embedded Redis' previous start"),
   GATEWAY("gateway", HINT, "the address and key of the run's TLS gateway");
 
   /** How an entry is written, and what a power cut can do to it. */
