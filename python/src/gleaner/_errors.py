@@ -19,7 +19,7 @@ class GleanerError(Exception):
 
 
 class JobChangedError(GleanerError):
-    """A Job of this name exists, and its code, its items or what they read have changed."""
+    """A Job of this name exists, but its code, its items or its calls' inputs have changed."""
 
     __module__ = "gleaner"
 

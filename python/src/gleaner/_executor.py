@@ -33,7 +33,7 @@ class Executor(concurrent.futures.Executor):
 
     It takes the ``Options`` of ``map``; ``max_workers`` is another name for ``parallelism``. Each
     call runs on its own copy of its function and arguments. With ``job``, finished calls are
-    cached under that name, and a later Executor answers the same calls without running them.
+    cached under that name, and a later Executor returns the cached results for the same calls.
     """
 
     __module__ = "gleaner"
@@ -81,8 +81,8 @@ class Executor(concurrent.futures.Executor):
     ) -> Iterator[R]:
         """Yields the results in order.
 
-        Each item of the Job has ``chunksize`` calls, and ``"auto"`` adapts that to their duration.
-        With ``buffersize``, only so many batches are submitted before their results are taken.
+        ``chunksize`` is the number of calls in a batch, and ``"auto"`` adapts it to the calls'
+        duration. ``buffersize`` limits the submitted batches whose results you have not read yet.
         """
         _pace.check(chunksize, self._queue.task.options, self._queue.task.item_needs)
         if buffersize is not None and buffersize < 1:
@@ -97,7 +97,7 @@ class Executor(concurrent.futures.Executor):
         return self._results(pending, batches, deadline)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        """Takes no more calls, and lets the workers go when the pending ones have ended."""
+        """Accepts no more calls, and stops the workers when the pending calls have ended."""
         self._queue.close(cancel=cancel_futures)
         if wait:
             self._queue.wait()

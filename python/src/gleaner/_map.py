@@ -111,29 +111,34 @@ def map(
 ) -> Results[Any] | str:
     """Starts calling a function on each item in parallel, and returns an iterator of the results.
 
-    The function may run more than once for an item if its worker is lost.
+    The function may run more than once for an item if its worker dies or is cut off.
 
     Args:
-        function: Gets one argument from each iterable, until the shortest one ends.
+        function: The function to call. Each call gets one argument from each iterable, until the
+            shortest iterable ends.
         iterables: The items. A list or another collection is read before this function returns,
             and an iterator is read by another thread while the Job runs.
         job: A name under which the results are kept. Another call with that name computes only
             the results that are missing or have failed.
-        key: Gets the same arguments as the function, and returns what identifies the item when
-            the Job resumes. By default, items are compared by their whole content.
-        if_changed: What to do if the Job has results from other code, or from before a change of a
-            file or a variable that the calls read: raise ``JobChangedError``, ``"keep"`` them, or
-            ``"recompute"`` them. ``"keep"`` accepts the change for later runs too.
-        refresh: If true, the list may change in any way. Only the calls that are new, that have
-            failed, or that name a changed file or folder are computed. It needs ``job``.
+        key: A callable that gets the same arguments as ``function``, and returns a value that
+            identifies the item when the Job resumes. By default, items are compared by their
+            whole content.
+        if_changed: What to do with the Job's stored results if the code, or a file or variable
+            that the calls read, has changed. The default raises ``JobChangedError``.
+            ``"recompute"`` replaces the results. ``"keep"`` keeps them, also in later runs.
+        refresh: If true, the list may change in any way between runs. Only the calls that are
+            new, that have failed, or that name a changed file or folder are computed. This
+            option needs ``job``.
         extend: If true, the list may have new items after those that the Job already has.
         chunksize: The number of calls in each batch, or ``"auto"`` to adapt it to the calls'
             duration. Attempts, timeouts and logs then apply to whole batches.
-        longest_first: Gets the same arguments as the function, and returns a number, a file size
-            or a duration. Once all items have been read, those with the highest values start first.
+        longest_first: A callable that gets the same arguments as ``function``, and estimates the
+            item's work as a number, a file size or a duration. Once all items have been read,
+            those with the highest estimates start first.
         ordered: If false, results come as they are completed; see ``Results.indexed``.
         return_exceptions: If true, an item's exception is yielded instead of being raised.
-        detach: If true, the Job runs in the background, and its name is returned for ``results``.
+        detach: If true, the Job runs in the background, and ``map`` returns the Job's name,
+            which you can pass to ``results``.
         options: Where and how the function runs; see ``Options``.
     """
     if not callable(function) or not iterables:
@@ -204,10 +209,11 @@ def results(
     progress: bool | None = None,
     show_output: bool = False,
 ) -> Results[Any]:
-    """Returns the results of a Job that ``map`` started on this machine, waiting for later ones.
+    """Returns the results of a Job that ``map`` started on this machine.
 
-    Leaving the loop does not stop the Job. If its run has stopped, ``GleanerError`` is raised
-    after the results that exist. The options have the same meaning as in ``map``.
+    The iterator waits for results that are not ready yet, and leaving a loop over it does not stop
+    the Job. If the Job's run has stopped early, the iterator yields the existing results and then
+    raises ``GleanerError``. The options have the same meaning as in ``map``.
     """
     stored = Job(job)
     if not stored.exists():

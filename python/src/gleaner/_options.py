@@ -18,29 +18,36 @@ WAIT_EXIT_CODE = 75
 
 
 class Options(TypedDict, total=False):
-    """Where and how calls run. An option that is None has its default.
+    """Options for where and how calls run. An option that is None has its default value.
 
-    The four ``item_`` options may be functions, which get the arguments of each call.
+    The four ``item_`` options may be functions, which get the arguments of each call and return
+    the option's value for that call.
     """
 
     parallelism: int | None
-    """Calls at once, or pods on Kubernetes. Default: one per processor, or as many as fit."""
+    """The number of calls that run at once or, on Kubernetes, the number of pods.
+
+    Default: one per processor, or as many as the CPUs, memory and GPUs allow.
+    """
     ssh: str | Sequence[str] | None
     """Hosts to run on, such as ``["lab1", "8/lab2"]``."""
     slurm: bool | str | Sequence[str] | None
-    """Runs on Slurm, with these options for sbatch, or with none if it is True."""
+    """Runs the calls on Slurm. Pass options for sbatch, or True if you need no options."""
     kubernetes: str | None
     """Runs on Kubernetes, in pods with this image."""
     python: str | os.PathLike[str] | Sequence[str] | None
-    """The workers' interpreter, or a command that starts it. ``~/`` is each host's home."""
+    """The workers' interpreter, or a command that starts it.
+
+    ``~/`` stands for your home folder on each host.
+    """
     software: bool | str | os.PathLike[str] | None
-    """True to send this conda or virtual environment to the hosts, or the folder of another."""
+    """The folder of a conda or virtual environment to send to the hosts, or True for your own."""
     container: str | os.PathLike[str] | None
     """The image in which each process runs. It needs your minor version of Python."""
     container_engine: str | None
-    """The engine, such as ``"apptainer"`` or ``"docker"``. Default: one that works."""
+    """The container engine, such as ``"apptainer"`` or ``"docker"``. Default: one that works."""
     container_args: Sequence[str] | None
-    """Further arguments for the engine, such as ``["--volume=/data:/data"]``."""
+    """Further arguments for the container engine, such as ``["--volume=/data:/data"]``."""
     setup: str | None
     """A shell command that each SSH host runs first, such as ``module load python``."""
     send: Sequence[str | os.PathLike[str]] | None
@@ -56,17 +63,26 @@ class Options(TypedDict, total=False):
     item_timeout: float | str | Callable[..., float | str | None] | None
     """The time limit of each call, in seconds or as in ``"5m"``."""
     checkpoints: bool | str | os.PathLike[str] | None
-    """True gives each item a folder, ``gleaner.checkpoint()``. A path also sets their location."""
+    """True gives each item a folder for saving its progress; see ``gleaner.checkpoint()``.
+
+    Pass a path instead to choose where these folders are kept.
+    """
     warn_signal: str | None
     """The signal that a call gets before a time limit stops it, as in ``"USR1@60s"``."""
     max_attempts: int | None
-    """Attempts at an item that crashes, times out or raises one of ``retry_on``. Default: 3."""
+    """The most attempts for a call that crashes, times out or raises an exception in ``retry_on``.
+
+    Default: 3.
+    """
     retry_on: type[Exception] | tuple[type[Exception], ...] | None
     """The exceptions after which an item is tried again. Default: none."""
     wait_on: type[Exception] | tuple[type[Exception], ...] | None
-    """The exceptions that pause the Job, for their ``Retry-After`` or 5 s, and use no attempt."""
+    """The exceptions that pause the Job, without using up an attempt.
+
+    The pause lasts as long as the exception's ``Retry-After`` header says, or else 5 s.
+    """
     initializer: Callable[..., object] | None
-    """Called with ``initargs`` in each new process."""
+    """A function that is called with ``initargs`` in each new worker process."""
     initargs: Sequence[Any] | None
     """The arguments of ``initializer``."""
     max_items_per_process: int | None

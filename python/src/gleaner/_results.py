@@ -14,8 +14,8 @@ R = TypeVar("R")
 class Results(Iterator[R]):
     """A Job's results, which can be read once.
 
-    Leaving a loop over them, leaving a ``with`` block, calling ``close`` or dropping the last
-    reference stops the run of ``map`` and leaves its Job resumable.
+    The run that ``map`` has started stops when you leave a loop or a ``with`` block over this
+    object, call ``close``, or drop the last reference to it. You can resume the Job later.
     """
 
     __module__ = "gleaner"
