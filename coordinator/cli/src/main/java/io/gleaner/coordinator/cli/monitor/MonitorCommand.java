@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "monitor",
     description = {
       "Serve the web page and the metrics of all Jobs on the servers.",
-      "It runs until it is interrupted, collects no results, and outlasts an outage of the servers. Without --ui or --metrics, it serves the page. The Redis user needs SCAN, and in a cluster also CLUSTER NODES."
+      "It runs until it is interrupted, collects no results, and outlasts an outage of the servers. Without --ui or --metrics, it serves the page. The Redis user must be allowed to run SCAN, and in a Redis Cluster also CLUSTER NODES."
     },
     footer = {
       "  gleaner monitor",

@@ -111,7 +111,7 @@ class ParallelOptionsTest {
 
   @Test
   void aJobWithAWaitRuleUsesItsChunksWithoutAWarning() {
-    assertThat(dryRun("--chunk 8 --on-exit 75=Wait")).isZero();
+    assertThat(dryRun("--chunk 8 --on-exit 75=Wait:2s")).isZero();
     assertThat(err.toString(UTF_8)).isEmpty();
   }
 
