@@ -37,7 +37,7 @@ stage_integration() {
 
 stage_servers() {
   # The stage integration opens the stored Jobs of every release. This one repeats that for the oldest and the two latest.
-  local not_repeated=queue-independent releases='0.1.0-2026-11-28|0.6.0|0.7.0'
+  local not_repeated=queue-independent releases='0.1.0-2026-11-28|0.7.0|0.8.0'
   [[ -z $soak ]] || not_repeated='' releases='.*'
   # These runs damage their ledger, so they get servers of their own.
   start_servers

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /**
- * Fails when something that the manual of 0.7.0 documents disappears. Bring the lists up to date at
+ * Fails when something that the manual of 0.8.0 documents disappears. Bring the lists up to date at
  * each release. Remove an entry only together with an upgrade step in the changelog.
  */
 @Timeout(120)
@@ -88,6 +88,7 @@ class ReleasedSurfaceTest {
             "long fencingToken()",
             "String worker()",
             "void more(Bytes)",
+            "Object parameters(Class)",
             "Path checkpoint()",
             "boolean warned()",
             "boolean cancelled()");
@@ -132,7 +133,7 @@ class ReleasedSurfaceTest {
         Job job = client.job("new").items(List.of("a")).submit()) {
       assertFields(
           JSON.valueToTree(job.await()),
-          "name state reason total succeeded failed running createdAt endedAt");
+          "name state reason total succeeded failed running createdAt endedAt endHandled");
       try (Stream<Result> failures = job.failures()) {
         assertFields(
             JSON.valueToTree(failures.findFirst().orElseThrow()),

@@ -17,6 +17,7 @@ import io.gleaner.api.Result;
 import io.gleaner.api.RunningWorker;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -25,10 +26,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -462,6 +466,33 @@ abstract class UpgradeContract {
     }
   }
 
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithParameters")
+  void aLargeSubmittedJobKeepsItsQueueAndItsParameters(String release) throws Exception {
+    Fixture stored = openSubmitted(release);
+    String name = stored.job("bulk");
+    Queue<String> ran = new ConcurrentLinkedQueue<>();
+    stored.started("bulk").forEach(item -> ran.add(item + " EUR"));
+
+    try (GleanerClient client = Gleaner.connect(stored.env)) {
+      Job job = client.find(name).orElseThrow();
+      assertThat(job.summary().succeeded()).isEqualTo(3);
+      WorkHandler handler =
+          (context, item) -> {
+            ran.add(item.text() + " " + context.parameters(String.class));
+            return Bytes.EMPTY;
+          };
+      try (RunningWorker worker = client.worker(name).concurrency(8).handler(handler).start()) {
+        assertThat(job.await().state()).isEqualTo(JobSummary.State.COMPLETE);
+      }
+
+      assertThat(ran)
+          .containsExactlyInAnyOrderElementsOf(
+              IntStream.rangeClosed(1, 1500).mapToObj(item -> item + " EUR").toList());
+      job.delete();
+    }
+  }
+
   /** Starts a worker for all submitted Jobs, which notes their items and their ends. */
   private static RunningWorker workOnSubmittedJobs(
       GleanerClient client, List<String> ran, BlockingQueue<JobSummary> ends) {
@@ -477,6 +508,10 @@ abstract class UpgradeContract {
 
   static List<String> releasesWithSubmittedJobs() throws IOException {
     return Fixture.releases().stream().filter(name -> !name.matches("0\\.[1-6]\\..*")).toList();
+  }
+
+  static List<String> releasesWithParameters() throws IOException {
+    return releasesWithSubmittedJobs().stream().filter(name -> !name.equals("0.7.0")).toList();
   }
 
   static List<String> recordingsWithARefresh() throws IOException {

@@ -60,7 +60,7 @@ class UpgradeServersIT extends UpgradeContract {
         // sizes.
         assertThat(redis.tell("ACL SETUSER gleaner +zcard +zlexcount +zrangebyscore"))
             .isEqualTo("+OK");
-      } else if (scenario.startsWith("submitted")) {
+      } else if (scenario.startsWith("submitted") || scenario.equals("bulk")) {
         // Release 0.7.0 documents this command for submitted Jobs.
         assertThat(redis.tell("ACL SETUSER gleaner +zrangebyscore")).isEqualTo("+OK");
       }
@@ -74,7 +74,8 @@ class UpgradeServersIT extends UpgradeContract {
 
   @Override
   Fixture openSubmitted(String release) throws Exception {
-    return open(release, "submitted-open");
+    // After 0.7.0, only a large list has a queue.
+    return open(release, release.equals("0.7.0") ? "submitted-open" : "bulk");
   }
 
   /** Returns the file of a Job's queue. For a submitted Job, its name ends in the queue's id. */
@@ -121,7 +122,7 @@ class UpgradeServersIT extends UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
-  @ValueSource(strings = {"0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
   void aJobWithAMessageLogFinishesAndTakesAnotherRound(String release) throws Exception {
     Fixture stored = open(release, "taken");
     UserQueue source = closing(UserQueue.declare(broker().toString(), false, Map.of()));
