@@ -31,7 +31,7 @@ class InterruptionTest {
     List<String> command = TestJvm.command(Program.class.getName(), signal);
     command.addAll(0, List.of("env", "--default-signal=INT"));
     Process program =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     try (BufferedReader said =
         new BufferedReader(
             new InputStreamReader(program.getInputStream(), StandardCharsets.UTF_8))) {

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.process.OwnSession;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class OwnSessionTest {
   private Process start(List<String> installed) throws IOException {
     for (String program : installed) {
       Path real = Path.of("/usr/bin", program);
-      assumeThat(real).as("installed here").exists();
+      assumeTrue(Files.exists(real), real + " is not installed");
       Files.createSymbolicLink(bin.resolve(program), real);
     }
     List<String> command = new ArrayList<>(OwnSession.prefix(Map.of("PATH", bin.toString())));
