@@ -44,7 +44,7 @@ public final class ParallelOptions {
       paramLabel = "WHEN",
       hidden = true,
       description =
-          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. With --halt, each item has one attempt by default. Default: never.")
+          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. Default: never. With now or soon, failed items are not retried unless you give --max-attempts or --retries.")
   private String halt = "never";
 
   @Option(
