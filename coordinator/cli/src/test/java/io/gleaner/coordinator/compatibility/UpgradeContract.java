@@ -174,7 +174,7 @@ abstract class UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
-  @MethodSource("releasesWithUpdate")
+  @MethodSource("releasesWithOldInputRules")
   @Tag("queue-independent")
   void aJobKeepsTheInputRulesWithWhichItBegan(String release) throws Exception {
     Fixture stored = open(release, "updated");
@@ -269,7 +269,7 @@ abstract class UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
-  @MethodSource("releasesWithUpdate")
+  @MethodSource("releasesWithOldInputRules")
   @Tag("queue-independent")
   void aJobThatBeganWithWholeItemsGetsNoFieldsFilledIn(String release) throws Exception {
     Fixture stored = open(release, "updated");
@@ -528,6 +528,10 @@ abstract class UpgradeContract {
     return releasesWithUpdate().stream()
         .filter(release -> !release.equals("0.1.0-2026-12-27"))
         .toList();
+  }
+
+  static List<String> releasesWithOldInputRules() throws IOException {
+    return releasesWithUpdate().stream().filter(name -> name.matches("0\\.[1-7]\\..*")).toList();
   }
 
   static List<String> releasesWithUpdate() throws IOException {
