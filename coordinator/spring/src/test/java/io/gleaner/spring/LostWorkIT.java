@@ -30,7 +30,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -210,7 +210,8 @@ class LostWorkIT extends ServiceFixture {
   private static void useBeansDuringTheShutdown(
       GenericApplicationContext context, AtomicBoolean running, List<String> stopped) {
     StringRedisTemplate cache = context.getBean(StringRedisTemplate.class);
-    LettuceConnectionFactory factory = context.getBean(LettuceConnectionFactory.class);
+    // The factory is that of Jedis if the tests run in a service that has it.
+    SmartLifecycle factory = (SmartLifecycle) context.getBean(RedisConnectionFactory.class);
     ThreadPoolTaskExecutor executor = context.getBean(ThreadPoolTaskExecutor.class);
     Connection connection = context.getBean(Connection.class);
     List<WorkerLifecycle.Started> workers = context.getBean(WorkerLifecycle.class).workers();
