@@ -11,11 +11,11 @@ import java.nio.file.Path;
  * What the ledger knows about a Job that {@code fill --redo-all} has made. The Job's parameters say
  * that it is a redo, and a note says that a {@code fill --follow} has yet to deliver its end.
  *
- * <p>A later {@code fill --redo-all} continues an unfinished redo if it has the same list, or as an
- * update if it has {@code --update}. A redo is unfinished until it first ends, so one that {@code
- * retry} has reopened is not continued. A {@code fill --follow} also continues a redo whose last
- * follower was stopped before it had delivered the results and the notification. A fill that has
- * waited for a running redo continues it, even if it ends meanwhile.
+ * <p>A later {@code fill --redo-all} continues an unfinished redo if it has the same list. If it
+ * also has {@code --update}, it continues the redo as an update. A redo is unfinished until it
+ * first ends, so one that {@code retry} has reopened is not continued. A {@code fill --follow} also
+ * continues a redo whose last follower was stopped before it had delivered the results and the
+ * notification. A fill that has waited for a running redo continues it, even if it ends meanwhile.
  */
 public record RedoRecord(JobSession session) {
   private static final String STREAM = "run/redo";

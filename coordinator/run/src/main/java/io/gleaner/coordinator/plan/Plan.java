@@ -67,8 +67,8 @@ public final class Plan {
   }
 
   /**
-   * Returns how many items the previous list did not have, but that keep the result which they had
-   * in an earlier one.
+   * Returns how many items have returned to the list and keep their old result. Such an item was
+   * done, was missing from the previous list, and is in this list again.
    */
   public int returned() {
     return returned;

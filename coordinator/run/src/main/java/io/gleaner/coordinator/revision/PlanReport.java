@@ -123,7 +123,10 @@ public final class PlanReport {
             : "");
   }
 
-  /** Counts the rows that have changed back to an earlier value, which a sync would miss. */
+  /**
+   * Returns a sentence about the items that have returned to the list, or an empty string. A row
+   * that has changed back to an earlier value is such an item, and the user may expect it to run.
+   */
   private String ofReturned() {
     return switch (plan.returned()) {
       case 0 -> "";

@@ -18,7 +18,7 @@
  * it is newer than the item's output or, if no output is declared, than the start of the attempt.
  *
  * <p>Without {@code --refresh}, {@code --new-command} stores a fingerprint of each item's
- * differences. The item is not questioned again while those differences stay the same.
+ * differences. The user is not asked about the item again while those differences stay the same.
  */
 @NullMarked
 package io.gleaner.coordinator.revision;

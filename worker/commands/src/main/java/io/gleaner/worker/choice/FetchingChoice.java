@@ -46,8 +46,8 @@ public record FetchingChoice(
   }
 
   /**
-   * Returns whether a worker must fetch the files that are sent. One that writes to the
-   * coordinator's disk sees them all.
+   * Returns whether a worker must fetch the files that are sent. A worker that uses the
+   * coordinator's disk can read the originals, and needs no copies.
    */
   public static boolean isNeeded(HandlerSettings settings, boolean onCoordinatorsDisk) {
     return !settings.send().isEmpty() && !onCoordinatorsDisk;
