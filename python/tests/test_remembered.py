@@ -7,10 +7,11 @@ import functools
 import os
 import re
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
-from support import note, notes, script, until, write
+from support import note, notes, output, script, until, write
 
 import gleaner
 from gleaner._code import _sources
@@ -216,6 +217,21 @@ class TestOrigins:
         for night in range(4):
             run(job, lambda _: (data / "rates").read_text(), list(range(night + 1)))
             write("data/summary", str(night))
+
+    @pytest.mark.parametrize(
+        "call",
+        [
+            "list(gleaner.map(work, [1], job={job!r}))",
+            "with gleaner.Executor(1, job={job!r}) as pool: pool.submit(work, 1).result()",
+        ],
+    )
+    def test_a_comment_is_no_change_in_a_module_that_names_its_folder(self, job, call) -> None:
+        source = "import os\ndef work(n): open('calls', 'a').write(os.path.basename(__path__[0]))\n"
+        main = write("main.py", f"import gleaner\nfrom rates import work\n{call.format(job=job)}")
+        for heading in ("", "# A comment.\n"):
+            write("rates/__init__.py", heading + source)
+            output(sys.executable, "-B", main)
+        assert Path("calls").read_text() == "rates"
 
     @each_api
     def test_a_file_that_is_replaced_during_its_call_is_named(self, run, job) -> None:

@@ -34,7 +34,7 @@ class CodeFile:
     def __init__(self, name: str, path: str) -> None:
         self.name = name
         self.is_sent = False
-        self._path = path
+        self.path = path
         self._stamp = self._current_stamp()
         self._loaded = self._currently_loaded()
         self.text = Path(path).read_bytes() if name.endswith(".py") else None
@@ -47,7 +47,7 @@ class CodeFile:
                 return _sources.parse(self.text)
             return Source(sha256(self.text).hex())
         digest = hashlib.sha256()
-        with open(self._path, "rb") as file:
+        with open(self.path, "rb") as file:
             while piece := file.read(1 << 20):
                 digest.update(piece)
         return Source(digest.hexdigest())
@@ -56,7 +56,7 @@ class CodeFile:
         if self._stamp == self._current_stamp():
             return False
         with contextlib.suppress(OSError):
-            return self.text is None or self.text != Path(self._path).read_bytes()
+            return self.text is None or self.text != Path(self.path).read_bytes()
         return True
 
     def is_outdated(self) -> bool:
@@ -65,7 +65,7 @@ class CodeFile:
 
     def _current_stamp(self) -> object:
         with contextlib.suppress(OSError):
-            status = os.stat(self._path)
+            status = os.stat(self.path)
             return status.st_mtime_ns, status.st_size
         return None
 

@@ -134,7 +134,7 @@ class Encoder:
         definitions, fingerprints, origin = codec.needs.definitions, [], ""
         files = SharedFiles()
         if self._memory is not None:
-            files = _shared_files.look(function, task.options, self._memory.files)
+            files = _shared_files.look(function, task.options, self._memory.files, reach.files)
             origin = task.origin(reach, files)
             fingerprints = self._fingerprints(function, definitions, reach)
         mark = LOAD_ONCE if _is_stateless(function) else LOAD_FOR_EACH

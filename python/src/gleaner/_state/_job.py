@@ -141,7 +141,7 @@ class Job:
             if not self.is_new and first.get("record") is None:
                 first.update({"record": task.surroundings.work.record})
             if task.function is not None:
-                shared = _shared_files.look(task.function, task.options, self.files)
+                shared = _shared_files.look(task.function, task.options, self.files, task.modules())
                 task.shared_files = shared
                 self.files.share(_WHOLE_RUN, shared.paths, shared.folders)
 

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
+from .._code._snapshot import CodeFile
 from .._inspection import _globals
 from .._options import Options
 from ._named_files import NamedFiles, files_in
@@ -26,8 +27,14 @@ class SharedFiles(NamedTuple):
     """Each of the paths that has content, with its edition."""
 
 
-def look(function: object, options: Options, files: NamedFiles) -> SharedFiles:
-    """Finds the files of a function and its initializer."""
+def look(
+    function: object, options: Options, files: NamedFiles, code: list[CodeFile]
+) -> SharedFiles:
+    """Finds the files of a function and its initializer.
+
+    ``code`` has the modules that the function may run. They are compared as code, in which comments
+    do not matter, so they are left out of a folder such as a package's ``__path__``.
+    """
     initializer = options.get("initializer")
     paths = files.without_outputs(files_in([initializer, *(options.get("initargs") or ())]))
     texts = _globals.texts_used_by([function, initializer])
@@ -39,7 +46,9 @@ def look(function: object, options: Options, files: NamedFiles) -> SharedFiles:
             paths.append(path)
         elif (inside := _files_below(path)) is not None and not files.has_call_below(path):
             folders.append(path)
-            paths += files.there_from_the_start(path, inside)
+            modules = {os.path.realpath(it.path) for it in code}
+            data = [it for it in inside if os.path.realpath(it) not in modules]
+            paths += files.there_from_the_start(path, data)
     paths = sorted(set(paths))
     return SharedFiles(tuple(paths), tuple(sorted(folders)), files.with_content(paths))
 

@@ -19,7 +19,7 @@ from .. import _interpreter, _pickling
 from .._code._digest import sha256
 from .._code._drift import Drift
 from .._code._fingerprint import Fingerprinter
-from .._code._snapshot import Reach, Snapshot, Uses
+from .._code._snapshot import CodeFile, Reach, Snapshot, Uses
 from .._errors import GleanerError
 from .._files import copy_file
 from .._inspection import _bytecode, _expectations, _libraries
@@ -126,6 +126,10 @@ class Task:
         files = dict.fromkeys([*reach.files, *self.snapshot.reach(self._needs).files])
         self._drift.check(list(files), needs, self._needs)
         return reach
+
+    def modules(self) -> list[CodeFile]:
+        """Returns the files of the modules that the task's own function may run."""
+        return self.snapshot.reach(self._needs).files
 
     def origin(self, call: Reach | None = None, files: SharedFiles | None = None) -> str:
         """Returns the origin of the results of this task, or of one call of an Executor."""
