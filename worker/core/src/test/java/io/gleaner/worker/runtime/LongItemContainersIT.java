@@ -44,10 +44,13 @@ class LongItemContainersIT {
       return container(RabbitContainer.Image.V4_3);
     }
 
-    /** Even this version closes the channel of a lane that the worker has already cancelled. */
+    /**
+     * Even this version closes the channel of a lane that the worker has already cancelled. Whether
+     * the worker has done so before the first timeout depends on timing.
+     */
     @Override
     protected String reason() {
-      return CONSUMER_CANCELLED;
+      return CONSUMER_CANCELLED + "|" + CHANNEL_CLOSED;
     }
 
     /**

@@ -16,7 +16,7 @@ abstract class LongItemContract extends OnRealServers {
   private static final int LONG = 0;
   private static final int BATCH = 20;
 
-  /** Returns the text with which the broker reports a consumer timeout. */
+  /** Returns a pattern for the text with which the broker reports a consumer timeout. */
   protected abstract String reason();
 
   /** Returns how many timeouts in a row the broker reliably reports for one message. */
@@ -44,7 +44,7 @@ abstract class LongItemContract extends OnRealServers {
     List<String> losses = job().seen().losses();
     until(() -> losses.size() >= timeouts());
     until(() -> job().seen().deliveriesOf(LONG) > 1);
-    assertThat(losses).anySatisfy(why -> assertThat(why).contains(reason()));
+    assertThat(losses).anySatisfy(why -> assertThat(why).containsPattern(reason()));
     // The redeliveries are parked by now, and must not keep other items from the free slots.
     job().fill(BATCH);
     until(() -> handler.attempts().size() == 2 * BATCH);
