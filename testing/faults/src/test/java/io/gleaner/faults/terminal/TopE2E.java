@@ -85,7 +85,7 @@ class TopE2E {
   void aRunShowsTheSameBelowItsProgressAndCtrlZStillStopsIt() {
     try (PseudoTerminal terminal = open()) {
       terminal.type("$PROGRAM run -p 2 --max-attempts 1 --drain 0s -- sleep ::: 300 never");
-      shown(terminal, "WORKER +ITEM.*FAILED +EXIT");
+      shown(terminal, "WORKER +ITEM.*FAILED +CAUSE");
 
       terminal.control('z');
       ended(terminal);
