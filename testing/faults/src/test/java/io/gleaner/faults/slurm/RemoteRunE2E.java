@@ -54,7 +54,7 @@ class RemoteRunE2E {
 
     assertThat(cluster.sh("gleaner status night")).containsPattern("node +node1").contains("node2");
     assertThat(cluster.sh("gleaner logs night")).contains("began 2", "began 3");
-    assertThat(cluster.sh("gleaner results night; [ $? = 1 ]"))
+    assertThat(cluster.sh("code=0; gleaner results night || code=$?; [ $code = 1 ]"))
         .isEqualTo("result 1\ngleaner: in job night, 2 items have not ended.");
     inBackground("top", "gleaner top");
     inBackground("attach", "gleaner attach night; code=$?; test -s table.csv && exit $code");
