@@ -105,6 +105,17 @@ final class Connection {
     return reply;
   }
 
+  /**
+   * Ensures that Redis has a script before it gets the next command. Unless the script has already
+   * run on this connection, it is called once, so the arguments must make it change nothing.
+   */
+  void prepare(String script, byte[][] keys, byte[]... arguments) {
+    if (!loaded.contains(DIGESTS.computeIfAbsent(script, Connection::digest))) {
+      // If this fails, the script is loaded at its first real call.
+      var _ = script(script, keys, arguments);
+    }
+  }
+
   private CompletableFuture<?> sendFirstCall(
       String script, String digest, Command<List<?>> call, CompletableFuture<List<?>> reply) {
     Supplier<CompletableFuture<List<?>>> attempt =

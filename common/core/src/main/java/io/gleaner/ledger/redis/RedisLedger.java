@@ -413,9 +413,25 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   }
 
   private CompletableFuture<List<?>> send(ScriptCall call) {
-    return link.call(it ->
-        it.script(call.script().text(), keys.ofScripts(), call.arguments())
-            .exceptionallyCompose(error -> explained(it, error)));
+    return link.call(it -> {
+      if (call.script() == LuaScript.REGISTER) {
+        prepareLeaseScripts(it);
+      }
+      return it.script(call.script().text(), keys.ofScripts(), call.arguments())
+          .exceptionallyCompose(error -> explained(it, error));
+    });
+  }
+
+  /**
+   * Loads the scripts that claim, renew and commit before a worker has a lease. Later, uploading
+   * one would delay the heartbeats behind it, and many workers would upload it at the same moment.
+   */
+  private void prepareLeaseScripts(Connection connection) {
+    for (LuaScript script : List.of(LuaScript.EXCHANGE, LuaScript.RENEW, LuaScript.COMMIT_CHUNK)) {
+      // No Job has an empty uid, so the script refuses this call after it has read the epoch.
+      byte[][] arguments = new ScriptCall(script, "").number(0).arguments();
+      connection.prepare(script.text(), keys.ofScripts(), arguments);
+    }
   }
 
   /** Fails with the error, or with a clearer one if a newer version has stored the Job. */

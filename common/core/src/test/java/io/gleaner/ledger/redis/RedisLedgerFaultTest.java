@@ -53,6 +53,17 @@ class RedisLedgerFaultTest extends OwnRedis {
   }
 
   @Test
+  void aRegisteredWorkerUploadsNoScriptToClaimOrRenew() {
+    ask(ledger, new LedgerRequest.Register(worker("w")));
+    redis.configResetstat();
+
+    assertThat(ask(ledger, claiming(0))).isInstanceOf(Exchanged.class);
+    ask(ledger, new LedgerRequest.Renew(worker("w"), List.of(), /* complete= */ false, 0));
+
+    assertThat(redis.info("commandstats")).contains("evalsha").doesNotContain("cmdstat_script");
+  }
+
+  @Test
   void aScriptIsSentOnlyIfRedisLacksIt() {
     ask(ledger, claiming(0));
     redis.configResetstat();
