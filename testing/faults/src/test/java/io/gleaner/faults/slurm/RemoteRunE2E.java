@@ -72,7 +72,8 @@ class RemoteRunE2E {
     assertExit("attach", 3);
     assertExit("top", 0);
     cluster.until(() -> cluster.queue().isEmpty());
-    assertThat(cluster.sh("gleaner results night 2>/dev/null; [ $? = 3 ]")).isEqualTo("result 1");
+    assertThat(cluster.sh("code=0; gleaner results night 2>/dev/null || code=$?; [ $code = 3 ]"))
+        .isEqualTo("result 1");
   }
 
   @Test
