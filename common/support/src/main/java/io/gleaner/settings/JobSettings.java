@@ -69,7 +69,7 @@ public final class JobSettings {
                   count -> count >= 1 && count <= MAX_CONCURRENCY,
                   count -> "must be between 1 and %s, not %s.".formatted(MAX_CONCURRENCY, count))
               .help(
-                  "Number of items that each worker process runs at once, from 1 to 1000. With -c, the -p of gleaner run is the number of workers, so -p 4 -c 2 runs 8 items at once. Default: ${DEFAULT-VALUE}, but gleaner run normally runs all -p items in as few processes as possible."));
+                  "Number of items that each worker process runs at once, from 1 to 1000. If you give -c to gleaner run, -p sets the number of workers, so -p 4 -c 2 runs 8 items at once. Default: ${DEFAULT-VALUE}. However, without -c, gleaner run normally uses as few worker processes as possible, each with several items at once."));
 
   public static final Setting<Boolean> SHELL =
       declare(
@@ -148,7 +148,7 @@ public final class JobSettings {
               .method("columns")
               .resuming(NEW_COMMAND)
               .help(
-                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. A command that names a field of JSON objects needs this option only if it also uses {} or --stdin. The same rule applies to the command of a separately started worker, if it names a column of a Job that was filled with --csv, --colsep, -N or several ::: lists."));
+                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. If the items are JSON objects, {name} needs this option only if you also use {} or --stdin. If a Job was filled with --csv, --colsep, -N or several ::: lists, gleaner worker also needs this option to combine a column placeholder with {} or --stdin."));
 
   public static final Setting<Duration> ITEM_TIMEOUT =
       declare(
@@ -168,7 +168,7 @@ public final class JobSettings {
               .field("handler.checkpoints")
               .method("checkpoints")
               .help(
-                  "Give each item a folder for saving its progress, which is kept until the item has succeeded. Its path is in GLEANER_CHECKPOINT. If an attempt changes the folder and is then stopped by a time limit or preemption, that attempt does not count towards --max-attempts, up to 100 times per item."));
+                  "Give each item a folder for saving its progress. The folder is kept until the item has succeeded, and its path is in GLEANER_CHECKPOINT. If an attempt changes the folder and is then stopped by a time limit or preemption, that attempt does not count towards --max-attempts. After 100 such attempts of one item, further attempts do count."));
 
   public static final Setting<String> CHECKPOINT_DIR =
       declare(
@@ -180,7 +180,7 @@ public final class JobSettings {
               .require(
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0, "must name a folder.")
               .help(
-                  "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk if its SSH host or pod does not share the current folder."));
+                  "Keep the folders of --checkpoints below DIR. Default: the current folder. An SSH host or pod that does not share that folder uses its own disk by default."));
 
   /** Never set for pods. */
   public static final Setting<String> RUN_FOLDER =
@@ -203,7 +203,7 @@ public final class JobSettings {
               .method("warnSignal")
               .require(signal -> signal.lead().toMillis() > 0, "needs a duration of more than 0.")
               .help(
-                  "Send SIGNAL to the command at the duration D before --item-timeout or a Slurm time limit stops it, as in USR1@60s. On preemption or Ctrl-C, the signal is sent at once. A command that then exits unfinished must not exit with 0, which means success."));
+                  "Warn the command before it reaches --item-timeout or a Slurm time limit. For example, USR1@60s sends SIGUSR1 one minute before the limit. On preemption or Ctrl-C, the signal is sent at once. If the command then stops before its work is done, it must use a non-zero exit code, because 0 means success."));
 
   public static final Setting<Duration> LINGER =
       declare(
@@ -234,9 +234,9 @@ public final class JobSettings {
               .alwaysPassed()
               .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
-                  "How long running items may take to finish when the run is interrupted or the worker is asked to stop. Default: "
+                  "How long to wait for running items to finish when the run is interrupted or the worker is asked to stop. Default: "
                       + SettingType.DURATION.describe(ATTENDED_DRAIN)
-                      + " (or the duration of --warn-signal) for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and a WorkQueueJob."));
+                      + " for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and a WorkQueueJob. With --warn-signal, the default for gleaner run is the duration given in that option."));
 
   public static final Setting<Long> MAX_RESULT =
       declare(
@@ -277,7 +277,7 @@ public final class JobSettings {
               .resuming(NEW_COMMAND)
               .check(PythonHandler::check)
               .help(
-                  "Call this Python function for each item, and print what it returns. Each of the items that run at once uses a separate, long-lived Python process. COMMAND is then the interpreter. Default interpreter: python3."));
+                  "Call this Python function for each item, and print what it returns. Items that run at the same time normally use separate Python processes, which are reused for later items. COMMAND is then the interpreter. Default interpreter: python3."));
 
   public static final Setting<String> OUTPUT =
       declare(
@@ -296,7 +296,7 @@ public final class JobSettings {
               .field("handler.whenNewer")
               .method("whenNewer")
               .help(
-                  "Declare an input file or folder of each item, with placeholders. With --refresh, an item runs again when an input has changed; you need to declare only the inputs that the command does not name. Without --refresh, an item is skipped, as in make, unless its --output is missing or older than an input. Can be repeated."));
+                  "Declare a file or folder as an input of each item. FILE may contain placeholders. With --refresh, an item runs again when an input has changed. Files that the command names with a placeholder are inputs already, so declare only the others. Without --refresh, this option works like make: an item runs only if its --output file is missing or older than an input. Can be repeated."));
 
   /** Set for the workers of a Job that {@code --refresh} has planned. */
   public static final Setting<Boolean> PLANNED =
@@ -684,7 +684,7 @@ public final class JobSettings {
               .resuming(FIXED)
               .section(Setting.Section.ITEMS)
               .help(
-                  "Start the items in descending order of WEIGHT, a placeholder such as '{size}' that gives each item a number, a size or a duration. The whole list is read first. Item numbers and --keep-order still follow the input."));
+                  "Start the items in descending order of WEIGHT. WEIGHT is a placeholder, such as '{size}' for a column named size. Its value must be a number, a size or a duration. The whole list is read first. Item numbers and --keep-order still use the order of the input."));
 
   public static final Setting<String> LARGEST_FIRST =
       declare(
@@ -695,7 +695,7 @@ public final class JobSettings {
               .resuming(FIXED)
               .section(Setting.Section.ITEMS)
               .help(
-                  "Like --longest-first, but by the size of each item's file or folder. FILE has placeholders, and is usually '{}'."));
+                  "Like --longest-first, but sort by the size of each item's file or folder. FILE has placeholders, and is usually '{}'."));
 
   private JobSettings() {}
 

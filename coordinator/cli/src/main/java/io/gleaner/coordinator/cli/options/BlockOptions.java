@@ -38,7 +38,7 @@ public final class BlockOptions {
       names = {"--pipepart", "--pipe-part"},
       hidden = true,
       description =
-          "Like --pipe, but a block ends just after the block size instead of just before it. By default, the block size depends on how many commands run at once.")
+          "Like --pipe, but a block is slightly larger than the block size instead of slightly smaller. By default, the block size depends on how many commands run at once.")
   private boolean pipePart;
 
   @Option(
@@ -67,7 +67,7 @@ public final class BlockOptions {
       paramLabel = "TEXT",
       hidden = true,
       description =
-          "With --pipe, the text with which each record ends. Default: the end of a line, unless --recstart is given.")
+          "With --pipe, the text with which each record ends. Default: the end of a line. If you give only --recstart, a record ends where the next one begins.")
   private @Nullable String recordEnd;
 
   boolean enabled() {

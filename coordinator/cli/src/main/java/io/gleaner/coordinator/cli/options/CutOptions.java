@@ -57,7 +57,7 @@ public final class CutOptions {
       paramLabel = ":",
       hidden = true,
       description =
-          "Take the names of the columns from the first line. With --pipe, the value may be a number of lines, which are repeated at the start of each block.")
+          "Take the names of the columns from the first line. With --pipe, you can give a number N instead of the colon, to repeat the first N lines at the start of each block.")
   private @Nullable String header;
 
   @Option(
@@ -82,13 +82,13 @@ public final class CutOptions {
       fallbackValue = "lr",
       preprocessor = OptionalSides.class,
       description =
-          "Remove white space around each item or column. SIDES is l, r, lr or n (none), and --trim alone means lr. Default: n, but lr for lines that --colsep splits, and for the unquoted cells of a --csv table with a space after each separator.")
+          "Remove white space around each item or column. SIDES is l (left), r (right), lr (both) or n (none). Without a value, --trim means lr. The default is n, or lr if --colsep splits the lines. If a --csv table has a space after each separator, its unquoted cells are also trimmed by default.")
   private @Nullable String trim;
 
   @Option(
       names = "--raw-items",
       description =
-          "Keep every byte of the input, including carriage returns, byte order marks and blank lines. This cannot be changed for an existing Job.")
+          "Keep every byte of the input, including carriage returns, byte order marks and blank lines. You cannot turn this option on or off for an existing Job.")
   private boolean raw;
 
   @Option(
@@ -117,7 +117,8 @@ public final class CutOptions {
   @Option(
       names = "-X",
       hidden = true,
-      description = "Like -m, but repeat a word such as x{}y for each item.")
+      description =
+          "Like -m, but repeat the whole word that contains {} for each item. For the items a and b, x{}y becomes xay xby.")
   private boolean fillAndRepeat;
 
   @Option(

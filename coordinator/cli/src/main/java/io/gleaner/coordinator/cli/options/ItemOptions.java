@@ -61,7 +61,7 @@ public final class ItemOptions {
       names = {"-a", "--items"},
       paramLabel = "FILE",
       description =
-          "Read items from this file, one per line; - is standard input. Several files give all combinations of their lines. Default: standard input.")
+          "Read items from this file, one per line; - is standard input. If you repeat this option, each combination of one line from each file is an item. Default: standard input.")
   private List<String> files = new ArrayList<>();
 
   @Option(
@@ -90,7 +90,7 @@ public final class ItemOptions {
   @Option(
       names = "--refresh",
       description =
-          "Bring a named Job up to date: run only the items that are new, failed or changed, and give the results of the whole list. An item has changed if its table cells, input files or output file have changed.")
+          "Bring a named Job up to date: run only the items that are new, failed or changed, and give the results of the whole list. An item counts as changed if its input files, its output file or the cells that it uses in its table row have changed.")
   public boolean refresh;
 
   /**
@@ -106,7 +106,7 @@ public final class ItemOptions {
       names = "--key",
       paramLabel = "COLUMN",
       description =
-          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Gleaner's messages then show this column instead of the row. Can be repeated.")
+          "With --update, identify each item by this column (a name or a number) instead of by its whole content. When Gleaner mentions an item, it then shows this column's value instead of the whole row. Can be repeated.")
   public List<KeyColumn> key = new ArrayList<>();
 
   /** Set for a run that is started again, whose pipe an earlier run has stored to its end. */

@@ -22,14 +22,14 @@ public final class ParallelismOptions {
       paramLabel = "N",
       converter = PlainNumber.class,
       description =
-          "Number of items to run at once. With -c, --speculate, a Java handler or --on kubernetes, N is the number of workers instead, and each worker runs -c items at once. With --ssh, N is always the number of items. Default: the number of processors, or as many items as fit on the machine, given --item-cpus, --item-memory and --item-gpus.")
+          "Number of items to run at once. With -c, --speculate, a Java handler or --on kubernetes, N is the number of workers instead, and -c sets how many items each worker runs at once. With --ssh, N is always the number of items. Default: the number of processors. With --item-cpus, --item-memory or --item-gpus, the default is as many items as fit on the machine.")
   private @Nullable Integer parallelism;
 
   @Option(
       names = "-j",
       paramLabel = "N",
       description =
-          "Like -p, but also accepts a percentage of the processors (50%%), an offset from their number (+1, -1), or 0 for up to "
+          "Like -p, but also accepts a percentage of the processors (50%%), a number to add to the processor count (+1, -1), or 0 for up to "
               + JobsOption.UNLIMITED_SLOTS
               + " items at once.")
   private @Nullable String jobs;

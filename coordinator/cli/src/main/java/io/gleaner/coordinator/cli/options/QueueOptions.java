@@ -27,7 +27,7 @@ public final class QueueOptions {
       names = "--from-broker-file",
       paramLabel = "FILE",
       description =
-          "Read from FILE the URI of the RabbitMQ server and virtual host that hold the queue of --from-queue. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
+          "Say where the queue of --from-queue is. FILE contains the URI of the RabbitMQ server, including the virtual host. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
   private @Nullable String brokerFile;
 
   @Option(
@@ -41,7 +41,7 @@ public final class QueueOptions {
       names = "--until",
       paramLabel = "end|D",
       description =
-          "With --from-queue, take messages until one has the header gleaner-end, or until none has come for a duration such as 30s. Default: take only the messages that are already in the queue.")
+          "Choose when --from-queue stops taking messages. With 'end', it stops after a message with the header gleaner-end. With a duration such as 30s, it stops when no message has arrived for that long. Default: take only the messages that are already in the queue.")
   private @Nullable String until;
 
   boolean isGiven() {

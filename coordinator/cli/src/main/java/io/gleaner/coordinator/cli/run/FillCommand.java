@@ -66,25 +66,25 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--missing",
       description =
-          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless. Settings that you do not give keep their current values.")
+          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless. The Job keeps its settings, except those that you give in this call.")
   private boolean missing;
 
   @Option(
       names = "--follow",
       description =
-          "Show progress and results until the Job ends, then exit with 0 if it completed, 3 if it failed, or 2 if its results do not all come from the workers' current command. You must start the workers separately.")
+          "Show progress and results until the Job ends. Exit with 0 if the Job completed, 3 if it failed, or 2 if some results were made by a different command than the workers now run. You must start the workers separately.")
   private boolean follow;
 
   @Option(
       names = "--new-command",
       description =
-          "Keep the results of finished items although the workers' command, a script or their image has changed. If no list is given, no items are added.")
+          "Keep the results of finished items even if the workers' command, script or image has changed. You may omit the list of items; fill then adds none.")
   private boolean newCommand;
 
   @Option(
       names = "--redo-all",
       description =
-          "Start the Job anew, so that all items run again. The earlier results are saved first, and the last five sets of results are kept. If the new Job is unfinished, repeating the command continues it.")
+          "Start the Job anew, so that all items run again. The earlier results are saved first, and the last five sets of results are kept. If you repeat this command before the restarted Job has ended, the Job continues instead of starting over.")
   private boolean redoAll;
 
   @Mixin private final FillOptions options = new FillOptions();

@@ -14,7 +14,7 @@ public final class RedoOptions {
   @Option(
       names = "--new-command",
       description =
-          "Keep the results of finished items although the command, its folder, a script or a variable has changed. Without --refresh, also keep the results of items whose input files have changed or whose output files are missing.")
+          "Keep the results of finished items even if the command, its working folder, a script or an environment variable has changed. Without --refresh, also keep the results of items whose input files have changed or whose output files are missing.")
   boolean newCommand;
 
   @Option(
@@ -22,7 +22,7 @@ public final class RedoOptions {
       paramLabel = "N",
       split = ",",
       description =
-          "With --refresh, run the finished item at this position of the list again, counting from 1. Can be repeated. --redo missing runs the items whose results were lost.")
+          "With --refresh, run item N again even if it has finished. The first item of the list is 1. Can be repeated. --redo missing runs the items whose results were lost.")
   private List<String> items = new ArrayList<>();
 
   @Option(
