@@ -330,7 +330,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isAmount, AMOUNT_RANGE)
               .help(
-                  "Number of CPUs that each item uses, which decides how many items run at once. N may be a fraction, or a placeholder such as '{threads}'. Also sets OMP_NUM_THREADS and similar variables, unless you have set them."));
+                  "Number of CPUs that each item uses. Gleaner runs only as many items at once as fit on the worker's CPUs. N may be a fraction, or a placeholder such as '{threads}'. This option also sets OMP_NUM_THREADS and similar variables, unless you have set them."));
 
   public static final Setting<Long> ITEM_MEMORY =
       declare(
@@ -342,7 +342,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isMemory, MEMORY_RANGE)
               .help(
-                  "Memory that each item may use, such as 500M, 4G or the placeholder '{memory}'. Only as many items run at once as fit into the worker's memory. An item that uses more is stopped, and its next attempt gets twice as much."));
+                  "Memory that each item may use, such as 500M, 4G or the placeholder '{memory}'. Gleaner runs only as many items at once as fit into the worker's memory. An item that uses more than SIZE is stopped, and its next attempt gets twice as much memory."));
 
   public static final Setting<Double> ITEM_GPUS =
       declare(
@@ -357,7 +357,7 @@ public final class JobSettings {
                   count -> count <= 1 || count == Math.rint(count),
                   "must be a whole number, or a fraction below 1.")
               .help(
-                  "Give each running item N GPUs of its own, listed in CUDA_VISIBLE_DEVICES. For GPUs other than NVIDIA's, ROCR_VISIBLE_DEVICES is set too. With 0.5, two items share each GPU. With a placeholder such as '{gpus}', an item whose value is 0 sees no GPU. By default, as many items run at once as there are GPUs for."));
+                  "Give each running item N GPUs of its own, listed in CUDA_VISIBLE_DEVICES. For GPUs other than NVIDIA's, ROCR_VISIBLE_DEVICES is set too. If N is 0.5, two items share each GPU. N may be a placeholder such as '{gpus}'. If the placeholder's value is 0 for an item, that item sees no GPU. By default, the number of GPUs decides how many items run at once."));
 
   public static final Setting<List<String>> ITEM_DEFAULT =
       declare(
@@ -366,7 +366,7 @@ public final class JobSettings {
               .method("itemDefault")
               .section(RESOURCES)
               .help(
-                  "The cpus, memory, gpus or timeout to use if a placeholder, as in --item-memory '{memory}', finds an empty cell or a missing field. Examples: memory=2G or timeout=none. Can be repeated. Without a default, such an item is an error."));
+                  "The value to use when a placeholder refers to an empty cell or a missing field. This applies to options such as --item-memory '{memory}'. NAME is cpus, memory, gpus or timeout. Examples: memory=2G or timeout=none. Can be repeated. Without a default, an empty cell or a missing field is an error."));
 
   public static final Setting<String> ITEM_DURATION =
       declare(
@@ -383,7 +383,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isAmount, AMOUNT_RANGE)
               .help(
-                  "Number of CPUs that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_CPUS, or else all CPUs that the worker may use."));
+                  "Total number of CPUs that the items on one machine may reserve. Default: the worker's GLEANER_WORKER_CPUS, or else all CPUs that the worker may use."));
 
   public static final Setting<Long> WORKER_MEMORY =
       declare(
@@ -394,7 +394,7 @@ public final class JobSettings {
               .section(RESOURCES)
               .require(JobSettings::isMemory, MEMORY_RANGE)
               .help(
-                  "Memory that the items on one machine may reserve together. Default: the worker's GLEANER_WORKER_MEMORY, or else all memory that the worker may use, minus 256M for the worker itself."));
+                  "Total memory that the items on one machine may reserve. Default: the worker's GLEANER_WORKER_MEMORY. If that variable is not set, the default is all memory that the worker may use, minus 256M for the worker itself."));
 
   public static final Setting<Size> LEAST_SIZE =
       declare(
@@ -438,7 +438,7 @@ public final class JobSettings {
                   image -> image.matches("[^-\\s{}\0][^{}\0\n]*"),
                   "must name one image for all items, such as debian:13 or tools.sif.")
               .help(
-                  "Run the command in a container of this image, such as debian:13 or tools.sif, as the same user and in the same folder. Each host pulls the image once. With --on kubernetes, this option is the same as --image."));
+                  "Run the command in a container of this image, such as debian:13 or tools.sif. The command has the same user and working folder as it would have without a container. Each host pulls the image once. With --on kubernetes, this option is the same as --image."));
 
   public static final Setting<String> CONTAINER_ENGINE =
       declare(
@@ -451,7 +451,7 @@ public final class JobSettings {
                   name ->
                       "must be apptainer, singularity, podman or docker, not '%s'.".formatted(name))
               .help(
-                  "The program that runs --container: apptainer, singularity, podman or docker. Default: the first of these that works on the host, preferring a program that already has the image. On Slurm, the default is never docker."));
+                  "The container engine to use for --container: apptainer, singularity, podman or docker. Default: the first of these engines that works on the host and already has the image. If none has the image, the default is the first that works. On Slurm, docker is used only if you choose it."));
 
   public static final Setting<List<String>> CONTAINER_ARG =
       declare(
@@ -500,7 +500,7 @@ public final class JobSettings {
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0,
                   "must name a folder. If it was given as a variable, that variable is empty.")
               .help(
-                  "Run commands with this conda environment, virtual environment or other folder. DIR/bin comes first on the commands' PATH. DIR is copied once to each SSH host that does not share it with this machine. If DIR is not an environment and has a script named prepare, that script runs once on each host."));
+                  "Run commands with this conda environment, virtual environment or other folder. DIR/bin comes first on the commands' PATH. DIR is copied once to each SSH host, unless the host already sees DIR on a shared file system. If DIR has a script named prepare, that script runs once on each host, unless DIR is a conda or virtual environment."));
 
   public static final Setting<List<String>> SEND =
       declare(
@@ -511,7 +511,7 @@ public final class JobSettings {
                   files -> files.stream().noneMatch(it -> it.isEmpty() || it.indexOf('\0') >= 0),
                   "must name a file or a folder.")
               .help(
-                  "Copy this file or folder, such as a script, to each SSH host or pod that does not share it with this machine. Can be repeated."));
+                  "Copy this file or folder, such as a script, to each SSH host or pod. No copy is made for a host that sees your current folder on a shared file system. Can be repeated."));
 
   public static final Setting<List<String>> SEND_INPUT =
       declare(
@@ -528,7 +528,7 @@ public final class JobSettings {
       declare(
           forWorkers("--send-output", SettingType.SWITCH)
               .help(
-                  "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file is saved in the folder in which results are collected, and --max-result includes its size."));
+                  "Send each item's --output file along with its result. Use this when results are collected on a machine that cannot see this worker's files. The file is saved in the folder in which results are collected. The file's size counts towards --max-result."));
 
   public static final Setting<Boolean> SCRATCH_FOLDER =
       declare(
@@ -544,11 +544,11 @@ public final class JobSettings {
               .method("maxLease")
               .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
-                  "Limit how long a worker keeps a running item while it cannot reach the servers (the item's lease). After an item has run for 30s, its lease grows to its running time or 3 minutes, whichever is longer, up to this limit. Leases do not grow with --speculate. Default: "
+                  "Limit how far an item's lease can grow. The lease is the time for which a worker may keep running the item without contact with the servers. After an item has run for 30s, its lease grows to 3 minutes, or to the item's running time if that is longer. Leases do not grow with --speculate. Default: "
                       + SettingType.DURATION.describe(RUN_MAX_LEASE)
                       + " for gleaner run, and "
                       + SettingType.DURATION.describe(WORKER_MAX_LEASE)
-                      + " for gleaner worker. The leases of a Job with --lease or of an applied Job do not grow by default."));
+                      + " for gleaner worker. If the Job uses --lease or was created with gleaner apply, leases grow only if you set --max-lease."));
 
   // The settings that the ledger applies.
 
@@ -561,7 +561,7 @@ public final class JobSettings {
               .resuming(FIXED)
               .require(atLeast(LedgerSpec.MIN_LEASE), "must be at least 3s.")
               .help(
-                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}, which grows for long-running items (see --max-lease)."));
+                  "How long a worker may go without a heartbeat before its items are given to other workers. Default: ${DEFAULT-VALUE}, but longer for long-running items (see --max-lease)."));
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       declare(
@@ -581,7 +581,7 @@ public final class JobSettings {
               .byDefault(Duration.ofMillis(RetryPolicy.DEFAULT.initialDelayMillis()))
               .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
-                  "Delay before an item's first retry. It doubles with each further retry. Default: ${DEFAULT-VALUE}."));
+                  "Delay before an item's first retry. The delay doubles with each further retry. Default: ${DEFAULT-VALUE}."));
 
   public static final Setting<Duration> MAX_RETRY_DELAY =
       declare(
@@ -598,7 +598,7 @@ public final class JobSettings {
               .field("onExit")
               .method("onExit")
               .help(
-                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without using up an attempt), Wait:D (like Ignore, and start no items for duration D; if other items succeed meanwhile, only the item that keeps exiting with this code waits), FailJob (fail the whole Job) or Succeed (treat the item as done, as for grep's exit code 1). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
+                  "Choose what happens when the command exits with one of these codes. The default ACTION is Count, which retries the item. FailIndex fails the item without a retry. FailJob fails the whole Job. Succeed treats the item as done, which is useful for grep's exit code 1. Ignore retries the item without using up an attempt. Wait:D is like Ignore, but the Job also starts no items for duration D. If one item keeps causing such pauses while other items succeed, only that item waits. For example, 75=Wait:30s matches one code, the rule 2,64-78=FailIndex matches several, and !1,2=FailJob matches all codes except 1 and 2. May be repeated; the first matching rule applies."));
 
   /** The value is the minimum time between two starts in microseconds, or 0 for no limit. */
   public static final Setting<Long> RATE =
@@ -653,7 +653,7 @@ public final class JobSettings {
               .method("discardResults")
               .resuming(FIXED)
               .help(
-                  "Store no results, only which items are done and which have failed. Use this for a Job that only has side effects, so that no process has to collect results."));
+                  "Store no results, only which items are done and which have failed. Use this for a Job that only has side effects. No process then has to collect results."));
 
   public static final Setting<Boolean> SPECULATE =
       declare(
@@ -673,7 +673,7 @@ public final class JobSettings {
                   items -> items >= 0 && items <= Chunk.SIZE && items % Byte.SIZE == 0,
                   "must be a multiple of 8 up to 512, or 0 for none.")
               .help(
-                  "Maximum number of items that share one queue message, called a chunk. N is a multiple of 8 up to 512, or 0 for no chunks. Workers split a chunk if its items take more than about 100 ms. A Job has no chunks with --rate, --speculate, --longest-first, --largest-first or a placeholder in a resource option such as --item-cpus. Default: 512, but 32 if gleaner run starts a command for each item, or if compose or the Kubernetes manifests fill the Job."));
+                  "Maximum number of items that share one queue message, called a chunk. N is a multiple of 8 up to 512, or 0 for no chunks. Workers split a chunk if its items take more than about 100 ms each. A Job has no chunks if you use --rate, --speculate, --longest-first or --largest-first, or if a resource option such as --item-cpus has a placeholder. Default: 512. However, the default is 32 if gleaner run starts a command for each item, or if the Job is filled by Gleaner's compose file or Kubernetes manifests."));
 
   public static final Setting<String> LONGEST_FIRST =
       declare(

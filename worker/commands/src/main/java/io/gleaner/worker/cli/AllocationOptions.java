@@ -20,7 +20,7 @@ final class AllocationOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Exit with code 75 within this duration, such as the time limit of a batch job. The worker takes an item only if the durations of earlier items suggest that it will finish in time. Items that are still running at the limit return to the queue. Default: no limit.")
+          "Stop the worker before it has run for this duration, such as the time limit of a batch job. The exit code is then 75. The worker takes an item only if the durations of earlier items suggest that it will finish in time. Items that are still running at the limit return to the queue. Default: no limit.")
   private @Nullable Duration timeLimit;
 
   @Option(

@@ -35,14 +35,14 @@ final class ShareOptions {
       names = "--max-items",
       paramLabel = "N",
       description =
-          "Exit after finishing N items, so that a new process can run the next ones. The exit code is 75, or 0 with --completions. Default: no limit.")
+          "Exit after finishing N items, so that a new process can run the next ones. The exit code is then 75. With --completions, the exit code is 0. Default: no limit.")
   private @Nullable Long maxItems;
 
   @Option(
       names = "--completions",
       paramLabel = "K",
       description =
-          "For a Kubernetes Job with a fixed completion count: the number of workers that each run --max-items items and then exit with 0. K times --max-items must be at least the total number of items.")
+          "Use this in a Kubernetes Job with a fixed completion count, and set K to that count. Each worker then exits with 0 when it reaches --max-items. K times --max-items must be at least the total number of items.")
   private @Nullable Long completions;
 
   boolean isGiven() {

@@ -117,7 +117,7 @@ final class WorkerCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Stop the running commands and exit if, for this duration, Redis has been unreachable or the Job has had no coordinator, such as gleaner run. Default: no limit with --broker and --ledger. A worker that uses the private Redis of a gleaner run exits when that run is over.")
+          "Stop the running commands and exit if Redis has been unreachable for this duration. The worker does the same if the Job has had no coordinator (such as gleaner run) for this duration. Default: no limit if you give --broker and --ledger. A worker that uses the private Redis of a gleaner run exits when that run is over.")
   private @Nullable Duration orphanTimeout;
 
   @Option(

@@ -24,14 +24,14 @@ public final class FillOptions {
       names = "--on-end",
       paramLabel = "COMMAND",
       description =
-          "Run this shell command when the Job ends. The command receives a summary of the Job as JSON on standard input, and is retried for about ten minutes until it exits with 0.")
+          "Run this shell command when the Job ends. The command receives a summary of the Job as JSON on standard input. If the command does not exit with 0, Gleaner retries it for about ten minutes.")
   private @Nullable String onEnd;
 
   @Option(
       names = "--on-end-url",
       paramLabel = "URL",
       description =
-          "POST a summary of the Job as JSON to this URL when the Job ends. The request is retried for about ten minutes until the response is 2xx.")
+          "POST a summary of the Job as JSON to this URL when the Job ends. If there is no 2xx response, Gleaner retries the request for about ten minutes.")
   private @Nullable URI onEndUrl;
 
   public void check() {

@@ -44,14 +44,15 @@ public final class ParallelOptions {
       paramLabel = "WHEN",
       hidden = true,
       description =
-          "Fail the Job when items fail: now,fail=N stops the running items, and soon,fail=N lets them finish. N may be a percentage. Default: never. With now or soon, failed items are not retried unless you give --max-attempts or --retries.")
+          "Fail the Job when N items have failed. Write now,fail=N to stop the running items, or soon,fail=N to let them finish. N may be a percentage. Default: never. With now or soon, failed items are not retried unless you give --max-attempts or --retries.")
   private String halt = "never";
 
   @Option(
       names = "--delay",
       paramLabel = "SECONDS",
       hidden = true,
-      description = "Wait this many seconds, or this duration, between the starts of two attempts.")
+      description =
+          "Time to wait between the starts of two attempts. Give a number of seconds, or a duration such as 1m.")
   private @Nullable String delay;
 
   @Option(
@@ -77,7 +78,7 @@ public final class ParallelOptions {
   @Option(
       names = "--resume",
       hidden = true,
-      description = "Skip the items that --joblog lists, or resume the Job that --job names.")
+      description = "Skip the items listed in the --joblog file, or resume the Job named by --job.")
   private boolean resume;
 
   @Option(

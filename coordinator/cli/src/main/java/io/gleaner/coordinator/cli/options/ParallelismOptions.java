@@ -45,7 +45,7 @@ public final class ParallelismOptions {
       names = "--backoff-limit",
       paramLabel = "N",
       description =
-          "Fail the Job when more than N worker processes have failed. Crashes that an item has caused are not included. Default: ${DEFAULT-VALUE}.")
+          "Fail the Job when more than N worker processes have failed. A crash does not count if an item caused it. Default: ${DEFAULT-VALUE}.")
   private int backoffLimit = JobSpec.DEFAULT_BACKOFF_LIMIT;
 
   /**

@@ -10,7 +10,7 @@ final class ClusterServerOptions {
       names = "--server-image",
       paramLabel = "IMAGE",
       description =
-          "Image of the Redis that the run starts in the namespace, such as a mirror's copy. Default: ${DEFAULT-VALUE}.")
+          "Image of the Redis that the run starts in the namespace. Use this, for example, to pull Redis from a registry mirror. Default: ${DEFAULT-VALUE}.")
   private String image = ServerSettings.DEFAULT.image();
 
   @Option(

@@ -27,7 +27,7 @@ final class PodOptions {
       names = "--image",
       paramLabel = "IMAGE",
       description =
-          "Container image for the workers: any image with glibc and a shell. For apply, it must be based on Gleaner's worker image.")
+          "Container image for the workers: any image with glibc and a shell. For gleaner apply, the image must be based on Gleaner's worker image.")
   private @Nullable String image;
 
   @Option(

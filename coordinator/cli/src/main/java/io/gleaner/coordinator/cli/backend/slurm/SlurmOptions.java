@@ -43,21 +43,21 @@ public final class SlurmOptions implements BackendOptions {
       names = "--slurm-address",
       paramLabel = "HOST[:PORT]",
       description =
-          "The address at which Slurm's nodes reach this machine. Write :PORT to set only the port. Default: each of this machine's addresses, and a free port.")
+          "The address at which Slurm's nodes reach this machine. Write :PORT to set only the port. By default, the nodes try each of this machine's addresses, and Gleaner chooses a free port.")
   private @Nullable String address;
 
   @Option(
       names = "--slurm-cpu-memory",
       paramLabel = "SIZE",
       description =
-          "The memory that Slurm grants with each CPU. Use this on a cluster that forbids sbatch's --mem. Allocations then ask for enough CPUs to cover --item-memory.")
+          "The memory that Slurm grants with each CPU. Use this on a cluster that forbids sbatch's --mem. Gleaner then requests enough CPUs to get the memory that --item-memory asks for.")
   private @Nullable String cpuMemory;
 
   @Option(
       names = "--slurm-dir",
       paramLabel = "DIR",
       description =
-          "A folder that the nodes share with this machine, for the run's secret and the workers' logs. Default: the Job's state folder.")
+          "A folder that the nodes share with this machine. The workers' credentials and logs are kept in this folder. Default: the Job's state folder.")
   private @Nullable Path folder;
 
   @Option(
@@ -79,7 +79,7 @@ public final class SlurmOptions implements BackendOptions {
   @Option(
       names = "--slurm-requeue",
       description =
-          "If gleaner run is itself in a Slurm batch job, requeue that batch job at each time limit until Gleaner's Job has ended. Needs --job.")
+          "Use this when gleaner run itself runs in a Slurm batch job. The batch job is then requeued whenever it reaches its time limit, until Gleaner's Job has ended. Needs --job.")
   private boolean requeue;
 
   private boolean parallelismGiven;

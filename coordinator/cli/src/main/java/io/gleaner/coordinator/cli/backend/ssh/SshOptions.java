@@ -34,20 +34,20 @@ public final class SshOptions implements BackendOptions {
       names = {"-S", "--ssh"},
       paramLabel = "HOSTS",
       description =
-          "Run items on these hosts, separated by commas, through your own ssh. Nothing needs to be installed there. N/HOST runs N items at once on that host. A colon (:) as a host means this machine. Default: one item per processor of each host. -p sets the number of items at once for all hosts together, and -j for each host.")
+          "Run items on this comma-separated list of hosts. Gleaner logs in with your ssh program and its configuration. Nothing needs to be installed on the hosts. Write N/HOST to run N items at once on HOST. A colon (:) as a host means this machine. By default, each host runs one item per processor. Use -j to set how many items each host runs at once, or -p to set the total for all hosts.")
   private final List<String> lists = new ArrayList<>();
 
   @Option(
       names = "--ssh-file",
       paramLabel = "FILE",
-      description = "Read hosts from a file, one per line. # begins a comment.")
+      description = "Read hosts from a file, one per line. Comments begin with #.")
   private final List<Path> files = new ArrayList<>();
 
   @Option(
       names = "--setup",
       paramLabel = "COMMAND",
       description =
-          "Run this once in each host's login shell before its workers start, as in 'module load python'. The items' commands inherit the variables that COMMAND exports.")
+          "Run this command, such as 'module load python', once in each host's login shell before the host's workers start. The items' commands inherit the variables that COMMAND exports.")
   private @Nullable String setup;
 
   @Option(
