@@ -90,7 +90,7 @@ final class GleanerCommand {
               names = "--total",
               paramLabel = "N",
               description =
-                  "Expected number of items. Sealing fails if the Job has a different number. Default: the number published so far.")
+                  "Expected number of items. Sealing fails if the Job does not have exactly N items. Default: the number published so far.")
           @Nullable Long total) {
     common.locator().attach(job, "seal", attached -> seal(attached.session(), total));
   }

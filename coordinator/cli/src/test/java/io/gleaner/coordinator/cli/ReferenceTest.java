@@ -213,7 +213,7 @@ class ReferenceTest {
 
             ### Settings in manifests, in Java and on resuming
 
-            An empty cell means that a WorkQueueJob or the `JobBuilder` does not have the setting. In a manifest, write `--handler stream` as `handler.stream: true`. If a setting is applied by the ledger (the Job's record in Redis), changing it also affects workers that are already running. A change of `--env`, `--software`, `--send`, `--container-arg` or the handler's classes is treated as [a change of the command](../guides/again.md#when-the-command-changes), so it needs `--new-command` although the last column says yes.
+            The table shows each option's field in a WorkQueueJob manifest, and its method in Java's `JobBuilder`. An empty cell means that there is no such field or method. In a manifest, write `--handler stream` as `handler.stream: true`. If a setting is applied by the ledger (the Job's record in Redis), changing it also affects workers that are already running. A change of `--env`, `--software`, `--send`, `--container-arg` or the handler's classes is treated as [a change of the command](../guides/again.md#when-the-command-changes). Such a change needs `--new-command`, although the last column says yes.
 
             | Option | Field below `spec` | Method | Applied by | May change on resuming |
             |---|---|---|---|---|

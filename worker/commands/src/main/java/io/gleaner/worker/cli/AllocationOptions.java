@@ -20,7 +20,7 @@ final class AllocationOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Stop the worker before it has run for this duration, such as the time limit of a batch job. The exit code is then 75. The worker takes an item only if the durations of earlier items suggest that it will finish in time. Items that are still running at the limit return to the queue. Default: no limit.")
+          "Stop the worker before it has run for this duration, such as the time limit of a batch job. The exit code is then 75. The worker takes an item only if the durations of earlier items suggest that this item will finish in time. Items that are still running at the limit return to the queue. Default: no limit.")
   private @Nullable Duration timeLimit;
 
   @Option(
@@ -28,7 +28,7 @@ final class AllocationOptions {
       paramLabel = "D",
       converter = Converters.OfDuration.class,
       description =
-          "Exit with 75 after having had no item to run for this duration. Default: no limit.")
+          "Exit with code 75 if the worker has been idle for this duration. Default: no limit.")
   private @Nullable Duration idleTimeout;
 
   @Option(
@@ -49,7 +49,7 @@ final class AllocationOptions {
       hidden = true,
       paramLabel = "PREFIX",
       description =
-          "On Slurm, the common path prefix of this worker's files in the folder that it shares with gleaner run.")
+          "On Slurm, the worker shares a folder with gleaner run. The paths of the worker's files in that folder begin with PREFIX.")
   private @Nullable Path slurmFiles;
 
   boolean isOnSlurm() {

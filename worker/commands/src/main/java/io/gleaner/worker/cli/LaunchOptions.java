@@ -72,7 +72,7 @@ final class LaunchOptions {
       hidden = true,
       paramLabel = "DIR",
       description =
-          "The folder that lists the workers that are on the same machine as their gleaner run and end with it.")
+          "The folder in which gleaner run's local workers are listed. These workers end when the run ends.")
   private @Nullable Path localWorkers;
 
   @Option(

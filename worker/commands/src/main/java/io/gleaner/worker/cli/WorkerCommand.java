@@ -141,7 +141,7 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--quiet",
       description =
-          "Leave out the routine messages about joining a Job and its successful end. Messages about waiting, warnings, failures and the commands' own output remain.")
+          "Do not report that the worker has joined a Job or that the Job has succeeded. The worker still prints warnings, failures, the commands' own output and messages about waiting.")
   private boolean quiet;
 
   @Option(

@@ -26,7 +26,7 @@ public final class CreateCommand extends CommonOptions {
   @Option(
       names = "--from",
       paramLabel = "cronjob/NAME",
-      description = "The CronJob whose template the new Job gets.")
+      description = "Create the Job from this CronJob's template.")
   private @Nullable String from;
 
   @Mixin private final ManifestFiles files = new ManifestFiles();

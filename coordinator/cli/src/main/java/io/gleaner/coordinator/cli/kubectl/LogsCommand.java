@@ -58,14 +58,14 @@ public final class LogsCommand extends CommonOptions implements Runnable {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Keep printing new output until the item, the Job or the workers have ended.")
+      description = "Keep printing new output until the selected item, Job or workers have ended.")
   private boolean follow;
 
   @Option(
       names = "--item",
       paramLabel = "N",
       description =
-          "Show only item N, counted from 1. In the output of workers, these are the lines that begin with [item N …].")
+          "Show only the output of item N, counted from 1. From a worker's output, show only the lines that begin with [item N …].")
   private @Nullable Long item;
 
   @Option(
@@ -81,7 +81,7 @@ public final class LogsCommand extends CommonOptions implements Runnable {
       names = "--tail",
       paramLabel = "N",
       description =
-          "Show only the last N lines of a Job, or of each worker. Default: -1, which is all.")
+          "Show only the last N lines of the Job's output. If you select workers, show the last N lines of each worker's output. Default: -1, which is all.")
   private long tail = -1;
 
   @Option(

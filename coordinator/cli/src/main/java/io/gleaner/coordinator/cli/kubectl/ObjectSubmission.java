@@ -50,13 +50,13 @@ final class ObjectSubmission {
       fallbackValue = "true",
       paramLabel = "client|server",
       description =
-          "Check the objects and change nothing. With server, also compare them with the stored objects; with client, do not. Without a value, compare them if a coordinator is available.")
+          "Check the objects and change nothing. --dry-run=server also compares them with the stored objects, and --dry-run=client does not. Plain --dry-run compares them only if a coordinator is available.")
   private DryRun dryRun = DryRun.NONE;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "Print the objects as name, json, yaml or jsonpath=TEMPLATE.")
+      description = "Print the objects in this format: name, json, yaml or jsonpath=TEMPLATE.")
   private String format = "";
 
   boolean isDryRun() {

@@ -65,7 +65,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       names = "--for",
       paramLabel = "WHAT",
       description =
-          "What to wait for on applied objects: condition=NAME[=VALUE], jsonpath={PATH}[=VALUE], create or delete. --timeout then defaults to 30s. With condition=complete, exit with 1 as soon as a Job has failed.")
+          "Wait until the applied objects reach this state: condition=NAME[=VALUE], jsonpath={PATH}[=VALUE], create or delete. With this option, --timeout defaults to 30s. With condition=complete, exit with 1 as soon as a Job has failed.")
   private @Nullable String wanted;
 
   @Option(

@@ -60,7 +60,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
       arity = "1..*",
       split = ",",
       description =
-          "Cancel only the items with these numbers, counted from 1. The other items continue. With --from-queue, a message that has already failed can be cancelled too, and later runs skip a cancelled message.")
+          "Cancel only the items with these numbers, counted from 1. The other items continue. If the Job takes its items from a queue (--from-queue), you can also cancel an item that has already failed. Later runs skip the cancelled items.")
   private final List<Long> numbers = new ArrayList<>();
 
   @Spec

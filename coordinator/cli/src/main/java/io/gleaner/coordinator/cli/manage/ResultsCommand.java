@@ -54,7 +54,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   @Option(
       names = "--take-over",
       description =
-          "Collect the waiting results and their files on this machine, although the Job normally collects them elsewhere. The Job's coordinator will lack these results unless it can read this machine's files.")
+          "Fetch the uncollected results and their files to this machine, even if the Job's results are normally collected elsewhere. The Job's coordinator then gets these results only if it can read this machine's files.")
   private boolean takeOver;
 
   @Override

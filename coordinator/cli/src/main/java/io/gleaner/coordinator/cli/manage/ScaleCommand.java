@@ -37,14 +37,14 @@ public final class ScaleCommand extends CommonOptions implements Runnable {
       names = {"-p", "--parallelism", "--replicas"},
       paramLabel = "N",
       description =
-          "For a Job of gleaner run, the new value of -p, with the same meaning as when the run started. For an applied Job, the number of workers; 0 stops all of them.")
+          "For a Job of gleaner run, N replaces the run's -p, and counts items or workers as that -p does. For a Job created with gleaner apply, N is the number of workers, and 0 stops all of them.")
   private @Nullable Integer parallelism;
 
   @Option(
       names = "--rate",
       paramLabel = "N/s",
       description =
-          "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h) across all workers, or remove the limit with --rate none. This works on any unfinished Job, and lasts until the Job's next run or fill.")
+          "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h) across all workers, or remove the limit with --rate none. You can change the rate of any unfinished Job. The change lasts until the next gleaner run or gleaner fill for that Job.")
   private @Nullable String rate;
 
   @Override

@@ -39,7 +39,7 @@ public final class MonitorCommand extends CommonOptions implements Runnable {
       names = "--ui-key-file",
       paramLabel = "FILE",
       description =
-          "Read the web page's access key from FILE: at least 16 letters, digits or any of ._~+/=-. The monitor then writes no file, and does not print the key. Default: a key in the state folder.")
+          "Read the web page's access key from FILE. The key needs at least 16 characters, which may be letters, digits or any of ._~+/=-. With this option, the monitor neither stores nor prints the key. Default: a key that the monitor creates and stores.")
   private @Nullable Path keyFile;
 
   @Option(

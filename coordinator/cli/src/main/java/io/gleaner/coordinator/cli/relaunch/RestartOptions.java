@@ -14,7 +14,7 @@ public final class RestartOptions {
   @Option(
       names = "--run",
       description =
-          "If the Job's gleaner run has stopped, also start it again with its stored command line, input and working folder. Exit with the exit code of that run.")
+          "Also restart the Job's gleaner run if that run has stopped. The new run uses the stored command line, input and working folder. Exit with the exit code of the new run.")
   private boolean run;
 
   @Option(names = "--detach", description = "With --run, continue in the background.")
