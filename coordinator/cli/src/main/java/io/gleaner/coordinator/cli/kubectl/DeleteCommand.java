@@ -63,7 +63,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   @Option(
       names = "--force",
       description =
-          "Delete a Job of gleaner run or gleaner fill even in these cases: the Job still has registered workers, its run on another node has stopped responding, or its embedded Redis cannot start.")
+          "Delete a Job that gleaner run or gleaner fill has created, even if it still has registered workers, if its gleaner run process on another node no longer responds, or if its embedded Redis cannot start.")
   private boolean force;
 
   @Option(names = "--keep-client-files", hidden = true)

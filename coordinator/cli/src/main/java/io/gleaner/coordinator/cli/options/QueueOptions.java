@@ -27,7 +27,7 @@ public final class QueueOptions {
       names = "--from-broker-file",
       paramLabel = "FILE",
       description =
-          "Say where the queue of --from-queue is. FILE contains the URI of the RabbitMQ server, including the virtual host. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
+          "Read from FILE the URI of the RabbitMQ server that holds the queue named by --from-queue. The URI includes the virtual host. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
   private @Nullable String brokerFile;
 
   @Option(
