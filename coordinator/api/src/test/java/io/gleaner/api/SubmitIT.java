@@ -140,7 +140,9 @@ class SubmitIT extends ClientFixture {
   @Test
   void aSubmitterThatHasLostItsLeadMixesNothingIntoTheWinnersList() throws Exception {
     Future<Job> slow = threads.submit(() -> replica().job(name).items(this::pausingList).submit());
-    awaitPublished(name);
+    // The list must have paused. A submitter that is still publishing would notice the deletion,
+    // and could take the name again before the winner does.
+    await(() -> go.getNumberOfDependents() > 0);
     var first = stored(name);
     try (var ledger = ledgerOf(first)) {
       // The submitter renews its lead, so this may take more than one try.
