@@ -47,7 +47,11 @@ class RedisLedgerFaultTest extends OwnRedis {
   void forgottenScriptsAreSentAgainOnTheNextConnection() {
     ask(ledger, claiming(1));
     redis.scriptFlush();
-    assertThat(failure(ledger.send(claiming(0)))).hasMessageContaining("SCRIPT FLUSH");
+    // An answer that arrives before send returns may be reported as the end of its connection.
+    server.signal("STOP");
+    var refused = ledger.send(claiming(0));
+    server.signal("CONT");
+    assertThat(failure(refused)).hasMessageContaining("SCRIPT FLUSH");
     heard.await("connected");
     assertThat(((Exchanged) ask(ledger, claiming(0))).claims().get(0)).isInstanceOf(Granted.class);
   }
