@@ -45,12 +45,14 @@ class SharedFolderServersIT extends ShellLines {
         mount --bind "lock-$NODE" "$STATE/lock"
         exec "$@"
         """);
+    // The script must not read $NODE, because a Job is refused if such a variable has changed.
     write(
         "work",
         """
-        echo "$NODE $1" >>began
-        until [ "$1" = 1 ] || [ -e "go-$NODE" ]; do sleep 0.1; done
-        echo "$NODE $1"
+        node=$(hostname)
+        echo "$node $1" >>began
+        until [ "$1" = 1 ] || [ -e "go-$node" ]; do sleep 0.1; done
+        echo "$node $1"
         """);
   }
 
