@@ -5,9 +5,14 @@ import java.util.regex.Pattern;
 
 /** Finds the line of a command's standard error that says why it has failed. */
 public final class ErrorOutput {
-  /** Matches a blank line, a frame of a stack trace, and the hint that follows a panic in Rust. */
+  /**
+   * Matches a blank line, a frame of a stack trace, and the hints that follow a panic in Rust or a
+   * usage error.
+   */
   private static final Pattern FILLER =
-      Pattern.compile("\\s*$|\\s+(at |\\.\\.\\. \\d+ more)|note: run with `RUST_BACKTRACE");
+      Pattern.compile(
+          "\\s*$|\\s+(at |\\.\\.\\. \\d+ more)|note: run with `RUST_BACKTRACE"
+              + "|(\\S+: )?(Try|try|For more information, try) .*--help");
 
   /** Matches the line with which Node.js or R ends every uncaught error. */
   private static final Pattern CLOSING_LINE = Pattern.compile("Node\\.js v\\S+|Execution halted");

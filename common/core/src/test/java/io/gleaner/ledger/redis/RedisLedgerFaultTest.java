@@ -47,7 +47,7 @@ class RedisLedgerFaultTest extends OwnRedis {
   void forgottenScriptsAreSentAgainOnTheNextConnection() {
     ask(ledger, claiming(1));
     redis.scriptFlush();
-    // An answer that arrives before send returns may be reported as the end of its connection.
+    // An answer that arrives before send returns may be reported as a broken connection.
     server.signal("STOP");
     var refused = ledger.send(claiming(0));
     server.signal("CONT");

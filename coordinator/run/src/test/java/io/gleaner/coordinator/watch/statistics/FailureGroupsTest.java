@@ -116,6 +116,19 @@ class FailureGroupsTest {
   }
 
   @Test
+  void aPointerToTheHelpDoesNotHideTheCause() {
+    add(3, _ -> exited(1, "sleep: invalid time\nTry 'sleep --help' for more information.\n", "a"));
+    add(2, _ -> exited(2, "error: no input\n\nFor more information, try '--help'.\n", "a"));
+    add(1, _ -> exited(2, "curl: no URL\ncurl: try 'curl --help' for more information\n", "a"));
+
+    assertThat(headings())
+        .containsExactly(
+            "3 exited with 1: sleep: invalid time",
+            "2 exited with 2: error: no input",
+            "1 exited with 2: curl: no URL");
+  }
+
+  @Test
   void base64IdsAndSignsDoNotSplitAGroup() {
     Random random = new Random(1);
     add(
