@@ -164,6 +164,18 @@ public record JobValues(Map<String, String> env) {
         .filter(words -> line.contains("\\") && letters(words).equals(letters(given)));
   }
 
+  /** Returns the words of {@code WORKER_OPTIONS}. */
+  public List<String> workerOptions() {
+    return QuotedWords.of(value(WORKER_OPTIONS)).words();
+  }
+
+  /** Returns the words of {@code COMMAND}, which is one word if it is a shell line. */
+  public List<String> command() {
+    String line = value("COMMAND");
+    QuotedWords split = QuotedWords.of(line);
+    return split.operator().isPresent() ? List.of(line) : split.words();
+  }
+
   /** Throws a configuration error if compose has cut a value other than the command. */
   public void requireWholeOptions() {
     for (String name :

@@ -99,6 +99,11 @@ public final class Fill implements AutoCloseable {
     return refill.continuesRedo();
   }
 
+  /** Returns whether the user keeps the finished results, whatever has changed since. */
+  public boolean keepsResults() {
+    return request.has(Flag.NEW_COMMAND);
+  }
+
   /** Opens the items for {@link RunOwner#openInput}, unless the owner opens its input itself. */
   public Optional<ItemSource> openInput(JobFiles files) {
     return refill.openInput(run.session(), files);
@@ -107,7 +112,7 @@ public final class Fill implements AutoCloseable {
   /** Waits until this process leads the Job, and returns the filler of the owner's input. */
   public Filler start(RunOwner owner) {
     Filler filler = run.startFilling(owner);
-    run.workWatch().beginFill(request.has(Flag.NEW_COMMAND));
+    run.workWatch().beginFill(keepsResults());
     JobSession session = run.session();
     JobSnapshot job = session.summary();
     found = job;

@@ -383,6 +383,21 @@ public final class JobRun implements AutoCloseable {
   }
 
   /**
+   * Compares and records the items' files, for a follower that knows its workers' work and shares
+   * their folder. Returns a clause about the results that are out of date. Call it from {@link
+   * RunOwner#addDestinations}.
+   *
+   * @param accepts whether the user keeps such results
+   */
+  public Optional<String> watchFiles(Work work, boolean accepts, RunOwner owner) {
+    Optional<String> stale = RepeatedJob.findStale(session(), files(), results(), work, accepts);
+    if (!session().summary().ended()) {
+      stampFiles(work, owner);
+    }
+    return stale;
+  }
+
+  /**
    * Records that this run has reached its end and printed the results, which an update then skips.
    */
   public void noteShown(boolean all) {

@@ -85,27 +85,14 @@ public final class RepeatedJob {
       boolean updates,
       FrontEnd frontEnd) {
     JobSnapshot summary = session.summary();
-    if (!work.hasFiles() || (summary.done() == 0 && results.bytes() == 0)) {
+    if (hasNothingToCompare(summary, results, work)) {
       return List.of();
     }
     RepeatedJob job = new RepeatedJob(files, results.log(), work);
-    UndeclaredFiles undeclared =
-        new UndeclaredFiles(files, work, job.stamps, job.explanation.survey(), job.latestEnd);
-    StaleResults stale = new StaleResults(job.explanation, job.stamps, accepts);
     KeptResults kept = new KeptResults(job.explanation);
-    Consumer<List<KeptItem>> check =
-        some -> {
-          stale.add(some, undeclared.changesOf(some));
-          some.forEach(it -> kept.add(it.decision(), it::item, item -> ""));
-        };
-    job.judgeAll(check);
-    if (!work.wantsOutput()) {
-      // A killed run may have left results in the ledger. Their outputs are not yet in place.
-      Uncollected.of(session, results).stream()
-          .filter(ItemResult::done)
-          .forEach(result -> job.judge(result, check));
-      job.flush(check);
-    }
+    StaleResults stale =
+        job.compare(
+            session, files, results, accepts, it -> kept.add(it.decision(), it::item, item -> ""));
     String refresh =
         ChoiceNeededException.toRunAgain(
             Remedy.REFRESH, summary, work.isNumbered(), updates, frontEnd);
@@ -115,6 +102,50 @@ public final class RepeatedJob {
     }
     job.stamps.saveAdded(files.stamps());
     return kept.notices(frontEnd);
+  }
+
+  /**
+   * Looks at the same files as {@link #requireCurrent}, for a caller that goes on in any case.
+   * Returns a clause about the results that are out of date, unless the user accepts them.
+   */
+  public static Optional<String> findStale(
+      JobSession session, JobFiles files, Results results, Work work, boolean accepts) {
+    if (hasNothingToCompare(session.summary(), results, work)) {
+      return Optional.empty();
+    }
+    RepeatedJob job = new RepeatedJob(files, results.log(), work);
+    StaleResults stale = job.compare(session, files, results, accepts, _ -> {});
+    job.stamps.saveAdded(files.stamps());
+    return stale.finding();
+  }
+
+  private static boolean hasNothingToCompare(JobSnapshot job, Results results, Work work) {
+    return !work.hasFiles() || (job.done() == 0 && results.bytes() == 0);
+  }
+
+  private StaleResults compare(
+      JobSession session,
+      JobFiles files,
+      Results results,
+      boolean accepts,
+      Consumer<KeptItem> reader) {
+    UndeclaredFiles undeclared =
+        new UndeclaredFiles(files, work, stamps, explanation.survey(), latestEnd);
+    StaleResults stale = new StaleResults(explanation, stamps, accepts);
+    Consumer<List<KeptItem>> check =
+        some -> {
+          stale.add(some, undeclared.changesOf(some));
+          some.forEach(reader);
+        };
+    judgeAll(check);
+    if (!work.wantsOutput()) {
+      // A killed run may have left results in the ledger. Their outputs are not yet in place.
+      Uncollected.of(session, results).stream()
+          .filter(ItemResult::done)
+          .forEach(result -> judge(result, check));
+      flush(check);
+    }
+    return stale;
   }
 
   private void note(ItemResult result) {

@@ -87,25 +87,25 @@ public final class StaleResults {
                 && input.modifiedAt() <= kept.endedAt() + tolerance);
   }
 
+  /** Returns a clause that counts such results and explains the first, if there are any. */
+  Optional<String> finding() {
+    if (count == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        count == 1
+            ? "one is out of date, that of " + example
+            : "%s are out of date, such as that of %s".formatted(Texts.number(count), example));
+  }
+
   /**
    * Returns the refusal, if there are such results.
    *
    * @param refresh the instruction that makes them again
    */
   public Optional<ChoiceNeededException> refusal(String job, String refresh, FrontEnd frontEnd) {
-    if (count == 0) {
-      return Optional.empty();
-    }
-    String finding =
-        count == 1
-            ? "one is out of date, that of " + example
-            : "%s are out of date, such as that of %s".formatted(Texts.number(count), example);
-    return Optional.of(
-        new ChoiceNeededException(
-            job,
-            finished,
-            List.of(finding),
-            "To go on, %s to run such items again".formatted(refresh),
-            frontEnd));
+    String again = "To go on, %s to run such items again".formatted(refresh);
+    return finding()
+        .map(it -> new ChoiceNeededException(job, finished, List.of(it), again, frontEnd));
   }
 }

@@ -196,6 +196,22 @@ class ComposeE2E {
   }
 
   @Test
+  void theResultOfAChangedFileIsNotPassedOffAsNew() throws IOException {
+    Path input = Files.writeString(folder.resolve("item-0.txt"), "monday\n");
+    try (ComposeProject project = new ComposeProject(folder, TAG).prepareSample(1, "cat {}.txt")) {
+      project.set("PARALLELISM", "1").set("FILL_OPTIONS", "--update");
+      assertThat(project.runJob()).contains("monday").endsWith("exit 0");
+      assertThat(project.runJob()).doesNotContain("out of date").endsWith("exit 0");
+
+      Files.writeString(input, "tuesday\n");
+      assertThat(project.runJob()).contains("its file item-0.txt has changed").endsWith("exit 2");
+      assertThat(project.set("FILL_OPTIONS", "--redo-all").runJob())
+          .contains("tuesday")
+          .endsWith("exit 0");
+    }
+  }
+
+  @Test
   void aCommandInAnotherImageWritesOutputFilesAndSurvivesAnOutageOfRedis() throws IOException {
     Files.writeString(
         folder.resolve("script"),

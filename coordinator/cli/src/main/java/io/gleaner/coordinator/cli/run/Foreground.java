@@ -109,7 +109,7 @@ abstract class Foreground implements RunOwner {
   }
 
   @Override
-  public final void addDestinations(Results results) {
+  public void addDestinations(Results results) {
     delivery.addDestinations(results, /* again= */ false);
     if (run.session().spec().maxFailedItems() == LedgerSpec.UNSET) {
       results.tell(

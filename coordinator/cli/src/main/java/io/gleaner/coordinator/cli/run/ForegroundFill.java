@@ -40,6 +40,7 @@ final class ForegroundFill extends Foreground {
   private final Fill fill;
   private final JobValues values;
   private @Nullable FollowedWorkers followed;
+  private Optional<String> staleResults = Optional.empty();
   private long reportsReadTo;
   private long nextCheckNanos = System.nanoTime();
 
@@ -148,7 +149,7 @@ final class ForegroundFill extends Foreground {
         earlierResults().ifPresent(context::say);
       }
     }
-    ExitCode code = end(verdict(end), end.shown(), () -> "the same command.");
+    ExitCode code = unlessStale(end(verdict(end), end.shown(), () -> "the same command."));
     if (isDelivered(end)) {
       new RedoRecord(run.session()).finishFollowing();
     }
@@ -159,6 +160,33 @@ final class ForegroundFill extends Foreground {
                   options.items.update ? "" : frontEnd().word(Remedy.ACCEPT_LIST) + ", and "));
     }
     return code;
+  }
+
+  @Override
+  public void addDestinations(Results results) {
+    staleResults =
+        ComposeWork.of(options, context)
+            .flatMap(work -> run.watchFiles(work, fill.keepsResults(), this));
+    super.addDestinations(results);
+  }
+
+  /**
+   * Reports the results whose files have changed, and then returns no code of success. Refusing the
+   * Job at the start would leave its workers waiting for items.
+   */
+  private ExitCode unlessStale(ExitCode code) {
+    if (staleResults.isEmpty() || code != ExitCode.COMPLETE) {
+      return code;
+    }
+    String job = run.session().job().value();
+    context.sayError(
+        "Job %s has earlier results, but %s. To run all items again, %s. To keep the results, %s."
+            .formatted(
+                job,
+                staleResults.get(),
+                frontEnd().word(Remedy.REDO_ALL),
+                frontEnd().word(Remedy.acceptWorkers(job))));
+    return ExitCode.USAGE;
   }
 
   /** A program behind the pipe would act on the results of each round again in every later one. */
