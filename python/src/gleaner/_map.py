@@ -126,9 +126,9 @@ def map(
         if_changed: What to do with the Job's stored results if the code, or a file or variable
             that the calls read, has changed. The default raises ``JobChangedError``.
             ``"recompute"`` replaces the results. ``"keep"`` keeps them, also in later runs.
-        refresh: If true, the list may change in any way between runs. Only the calls that are
-            new, that have failed, or that name a changed file or folder are computed. This
-            option needs ``job``.
+        refresh: If true, the list may change in any way between runs. Gleaner then computes only
+            the calls that are new or have failed, and those whose arguments include the path of a
+            changed file or folder. This option needs ``job``.
         extend: If true, the list may have new items after those that the Job already has.
         chunksize: The number of calls in each batch, or ``"auto"`` to adapt it to the calls'
             duration. Attempts, timeouts and logs then apply to whole batches.
