@@ -83,6 +83,10 @@ public final class NextVersion {
       revision.survey.addOwnFilesTo(ownFiles);
       ownFiles.forEachKey(
           path -> journal.append(StampJournal.entry(0, StampJournal.OWN_FILE, path)));
+      if (revision.stamps.watchesNamedFiles()) {
+        // A fill compares the files only after the update.
+        journal.append(StampJournal.entry(0, StampJournal.WATCHES_NAMED_FILES, 1));
+      }
       journal.sync();
       draft.keepPlan(
           new PlanNote(revision.list.mark(), revision.policy.strict(), revision.redoMarks));

@@ -175,7 +175,7 @@ final class ForegroundFill extends Foreground {
    * Job at the start would leave its workers waiting for items.
    */
   private ExitCode unlessStale(ExitCode code) {
-    if (staleResults.isEmpty() || code != ExitCode.COMPLETE) {
+    if (staleResults.isEmpty()) {
       return code;
     }
     String job = run.session().job().value();
@@ -186,7 +186,7 @@ final class ForegroundFill extends Foreground {
                 staleResults.get(),
                 frontEnd().word(Remedy.REDO_ALL),
                 frontEnd().word(Remedy.acceptWorkers(job))));
-    return ExitCode.USAGE;
+    return code == ExitCode.COMPLETE ? ExitCode.USAGE : code;
   }
 
   /** A program behind the pipe would act on the results of each round again in every later one. */

@@ -8,6 +8,8 @@ import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,31 @@ class ComposeFilesIT {
     write("b", "edited");
 
     stale(options, "its file HOME/b has changed");
+  }
+
+  @Test
+  void aResultThatWasMadeWhileNoCoordinatorRanIsComparedToo() throws IOException {
+    write("list", "a");
+    current("--update");
+    write("list", "a\nb");
+    SharedJob alone = SharedJob.on(redis, home.resolve("state"));
+    assertThat(alone.gleaner(inHome("fill --job=j --update --items HOME/list")).code()).isZero();
+    assertThat(alone.worker("cat", inHome("HOME/{}")).code()).isZero();
+    Files.setLastModifiedTime(home.resolve("b"), FileTime.from(Instant.now().plusSeconds(1)));
+
+    stale("--update", "its file HOME/b has changed");
+  }
+
+  @Test
+  void aFailedItemDecidesTheExitCodeButDoesNotHideTheChange() throws IOException {
+    current("--update");
+    write("a", "edited");
+    write("list", "a\nmissing");
+
+    Outcome outcome = start("--update --max-attempts 1");
+
+    assertThat(outcome.code()).as(outcome.err()).isEqualTo(3);
+    assertThat(outcome.err()).contains(inHome("its file HOME/a has changed"));
   }
 
   @Test
@@ -164,7 +191,7 @@ class ComposeFilesIT {
         SharedJob.inBackground(() -> compose.worker(words.toArray(String[]::new)));
     Outcome outcome =
         compose.gleaner(inHome("fill --job=j --follow --items HOME/list " + options).strip());
-    assertThat(working.join().code()).as(working.join().err()).isZero();
+    assertThat(working.join().code()).as(working.join().err()).isIn(0, outcome.code());
     return outcome;
   }
 
