@@ -206,18 +206,15 @@ class NamedFiles:
                     self._folder_stamps.update({it: _stamps.of_folder(it) for it in folders})
 
     def end(self, call: str) -> None:
-        if call in self._shares:
-            with self._lock:
-                self._end_share(call)
-        if call in self._unfinished:
-            with self._lock:
-                present, awaited = self._unfinished.pop(call, ([], []))
-                for path in present:
-                    self._release(path)
-                for path in awaited:
-                    self._release_awaited(call, path)
-        if self._shares and time.monotonic() >= self._peek_at:
-            with self._lock:
+        """Returns once the call's files are noted, even if another thread is ending it too."""
+        with self._lock:
+            self._end_share(call)
+            present, awaited = self._unfinished.pop(call, ([], []))
+            for path in present:
+                self._release(path)
+            for path in awaited:
+                self._release_awaited(call, path)
+            if self._shares and time.monotonic() >= self._peek_at:
                 self._peek()
 
     def end_all(self) -> None:
