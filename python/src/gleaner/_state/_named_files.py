@@ -206,7 +206,11 @@ class NamedFiles:
                     self._folder_stamps.update({it: _stamps.of_folder(it) for it in folders})
 
     def end(self, call: str) -> None:
-        """Returns once the call's files are noted, even if another thread is ending it too."""
+        """Records the state in which a finished call has left its files.
+
+        Two threads may report the same call. The second waits for the first, so that the record is
+        written before either of them returns the call's result to the user.
+        """
         with self._lock:
             self._end_share(call)
             present, awaited = self._unfinished.pop(call, ([], []))
