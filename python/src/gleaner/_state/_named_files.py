@@ -196,8 +196,8 @@ class NamedFiles:
 
         If one of the folders changes before all such calls have ended, it is taken for an output.
         """
-        if (paths or folders) and call not in self._shares:
-            with self._lock:
+        with self._lock:
+            if (paths or folders) and call not in self._shares:
                 share = self._shares[call] = paths, folders
                 self._sharers[share] += 1
                 if self._sharers[share] == 1:
