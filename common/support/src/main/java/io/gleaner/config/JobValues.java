@@ -156,12 +156,12 @@ public record JobValues(Map<String, String> env) {
    */
   public Optional<List<String>> wholeCommand(List<String> given) {
     String line = value("COMMAND");
-    QuotedWords split = QuotedWords.of(line);
-    if (split.operator().isPresent()) {
-      return Optional.of(List.of(line)).filter(it -> letters(it).startsWith(letters(given)));
-    }
-    return Optional.of(split.words())
-        .filter(words -> line.contains("\\") && letters(words).equals(letters(given)));
+    List<String> whole = command();
+    boolean isAltered =
+        QuotedWords.of(line).operator().isPresent()
+            ? letters(whole).startsWith(letters(given))
+            : line.contains("\\") && letters(whole).equals(letters(given));
+    return isAltered ? Optional.of(whole) : Optional.empty();
   }
 
   /** Returns the words of {@code WORKER_OPTIONS}. */

@@ -361,40 +361,40 @@ public final class JobRun implements AutoCloseable {
   }
 
   /**
-   * Fills the Job and collects its results like {@link #runToEnd}, after {@link
-   * #startFilling(RunOwner)}. If the results cannot be opened, as when their file holds those of an
-   * earlier Job, a Job that was just created is deleted again.
+   * Opens the results after {@link #startFilling(RunOwner)}, and returns a clause about those that
+   * are out of date. If the results cannot be opened, as when their file holds those of an earlier
+   * Job, a Job that was just created is deleted again.
    *
-   * @param workers watches the workers that others keep running
+   * @param work what the workers do, if it is known and they use this process's folder. Only then
+   *     are the items' files compared and recorded.
+   * @param accepts whether the user keeps results that are out of date
    */
-  public RunEnd follow(RunOwner owner, WorkerBackend workers) {
+  public Optional<String> startFollowing(RunOwner owner, Optional<Work> work, boolean accepts) {
     if (session().summary().ended()) {
       compareInput(owner);
     }
     try {
-      addDestinations(owner, openLog(owner));
+      Results opened = openLog(owner);
+      Optional<String> stale =
+          work.flatMap(it -> RepeatedJob.findStale(session(), files(), opened, it, accepts));
+      addDestinations(owner, opened);
+      work.filter(_ -> !session().summary().ended()).ifPresent(it -> stampFiles(it, owner));
+      return stale;
     } catch (RuntimeException e) {
       if (session().opened().created()) {
         pipeline.deleteJob();
       }
       throw e;
     }
-    return work(owner, workers);
   }
 
   /**
-   * Compares and records the items' files, for a follower that knows its workers' work and shares
-   * their folder. Returns a clause about the results that are out of date. Call it from {@link
-   * RunOwner#addDestinations}.
+   * Fills the Job and collects its results like {@link #runToEnd}, after {@link #startFollowing}.
    *
-   * @param accepts whether the user keeps such results
+   * @param workers watches the workers that others keep running
    */
-  public Optional<String> watchFiles(Work work, boolean accepts, RunOwner owner) {
-    Optional<String> stale = RepeatedJob.findStale(session(), files(), results(), work, accepts);
-    if (!session().summary().ended()) {
-      stampFiles(work, owner);
-    }
-    return stale;
+  public RunEnd follow(RunOwner owner, WorkerBackend workers) {
+    return work(owner, workers);
   }
 
   /**

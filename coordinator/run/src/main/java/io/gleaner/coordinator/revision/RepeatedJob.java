@@ -40,6 +40,7 @@ public final class RepeatedJob {
   private static final int BATCH_ITEMS = 2_000;
   private static final int BATCH_BYTES = 1 << 20;
 
+  private final JobFiles files;
   private final Work work;
   private final Stamps stamps;
   private final Explanation explanation;
@@ -53,6 +54,7 @@ public final class RepeatedJob {
   private long latestEnd;
 
   private RepeatedJob(JobFiles files, ResultLog log, Work work) {
+    this.files = files;
     this.work = work;
     this.log = log;
     this.stamps = Stamps.read(files.stamps());
@@ -91,8 +93,7 @@ public final class RepeatedJob {
     RepeatedJob job = new RepeatedJob(files, results.log(), work);
     KeptResults kept = new KeptResults(job.explanation);
     StaleResults stale =
-        job.compare(
-            session, files, results, accepts, it -> kept.add(it.decision(), it::item, item -> ""));
+        job.compare(session, results, accepts, it -> kept.add(it.decision(), it::item, item -> ""));
     String refresh =
         ChoiceNeededException.toRunAgain(
             Remedy.REFRESH, summary, work.isNumbered(), updates, frontEnd);
@@ -114,7 +115,7 @@ public final class RepeatedJob {
       return Optional.empty();
     }
     RepeatedJob job = new RepeatedJob(files, results.log(), work);
-    StaleResults stale = job.compare(session, files, results, accepts, _ -> {});
+    StaleResults stale = job.compare(session, results, accepts, _ -> {});
     job.stamps.saveAdded(files.stamps());
     return stale.finding();
   }
@@ -124,11 +125,7 @@ public final class RepeatedJob {
   }
 
   private StaleResults compare(
-      JobSession session,
-      JobFiles files,
-      Results results,
-      boolean accepts,
-      Consumer<KeptItem> reader) {
+      JobSession session, Results results, boolean accepts, Consumer<KeptItem> reader) {
     UndeclaredFiles undeclared =
         new UndeclaredFiles(files, work, stamps, explanation.survey(), latestEnd);
     StaleResults stale = new StaleResults(explanation, stamps, accepts);

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 final class ComposeWork {
   private ComposeWork() {}
 
-  /** Returns the work, if compose has started workers for a list. Messages are never compared. */
+  /** Returns the work if compose has started the workers, unless the items come from a queue. */
   static Optional<Work> of(FillOptions options, CliContext context) {
     if (!context.jobValues().startsWorkers() || options.items.fromQueue()) {
       return Optional.empty();

@@ -40,7 +40,6 @@ final class ForegroundFill extends Foreground {
   private final Fill fill;
   private final JobValues values;
   private @Nullable FollowedWorkers followed;
-  private Optional<String> staleResults = Optional.empty();
   private long reportsReadTo;
   private long nextCheckNanos = System.nanoTime();
 
@@ -129,6 +128,8 @@ final class ForegroundFill extends Foreground {
     warnOfEarlierRounds();
     FollowedWorkers reports = new FollowedWorkers(context);
     followed = reports;
+    Optional<String> stale =
+        run.startFollowing(this, ComposeWork.of(options, context), fill.keepsResults());
     RunEnd end = run.follow(this, workers);
     if (end.job().view().isOver() && !interruption.stop.requested()) {
       // Only with --update do those workers wait for this command, and so report after it has
@@ -149,7 +150,8 @@ final class ForegroundFill extends Foreground {
         earlierResults().ifPresent(context::say);
       }
     }
-    ExitCode code = unlessStale(end(verdict(end), end.shown(), () -> "the same command."));
+    ExitCode ofJob = end(verdict(end), end.shown(), () -> "the same command.");
+    ExitCode code = stale.map(finding -> reportStale(finding, ofJob)).orElse(ofJob);
     if (isDelivered(end)) {
       new RedoRecord(run.session()).finishFollowing();
     }
@@ -162,28 +164,17 @@ final class ForegroundFill extends Foreground {
     return code;
   }
 
-  @Override
-  public void addDestinations(Results results) {
-    staleResults =
-        ComposeWork.of(options, context)
-            .flatMap(work -> run.watchFiles(work, fill.keepsResults(), this));
-    super.addDestinations(results);
-  }
-
   /**
    * Reports the results whose files have changed, and then returns no code of success. Refusing the
    * Job at the start would leave its workers waiting for items.
    */
-  private ExitCode unlessStale(ExitCode code) {
-    if (staleResults.isEmpty()) {
-      return code;
-    }
+  private ExitCode reportStale(String finding, ExitCode code) {
     String job = run.session().job().value();
     context.sayError(
-        "Job %s has earlier results, but %s. To run all items again, %s. To keep the results, %s."
+        "Job %s has results from an earlier start, but %s. To run all items again, %s. To keep the results, %s."
             .formatted(
                 job,
-                staleResults.get(),
+                finding,
                 frontEnd().word(Remedy.REDO_ALL),
                 frontEnd().word(Remedy.acceptWorkers(job))));
     return code == ExitCode.COMPLETE ? ExitCode.USAGE : code;
