@@ -43,6 +43,7 @@ final class CommandReader {
   final Placeholders placeholders;
   final FileFinder finder;
   final ProjectSearch search;
+  final NumberedFiles numbered;
   final ItemPaths itemPaths;
 
   /** The bodies of the functions that the shell code has defined so far. */
@@ -68,7 +69,8 @@ final class CommandReader {
     this.project = new Project(folder, Names.encode(env.getOrDefault("HOME", "")));
     this.placeholders = new Placeholders(handler);
     this.finder = new FileFinder(project, /* searchesPath= */ !handler.usesContainer());
-    this.search = new ProjectSearch(project);
+    this.numbered = new NumberedFiles(project);
+    this.search = new ProjectSearch(project, numbered);
     this.itemPaths = new ItemPaths(project, placeholders);
     this.command = new CodeDraft("the command", Origin.COMMAND, folder);
     this.start = new Scope(project, variables());

@@ -34,6 +34,7 @@ final class ProjectSearch {
   private static final int MAX_NAME_BYTES = 255;
 
   private final Project project;
+  private final NumberedFiles numbered;
   private final Set<String> words = new LinkedHashSet<>();
 
   /** The names that can mean a data file. A plain identifier such as {@code out} cannot. */
@@ -62,8 +63,9 @@ final class ProjectSearch {
   private final Set<Path> taken = new HashSet<>();
   private int lookups;
 
-  ProjectSearch(Project project) {
+  ProjectSearch(Project project, NumberedFiles numbered) {
     this.project = project;
+    this.numbered = numbered;
   }
 
   /** Adds a folder in which to look, unless it is the system's or has installed packages. */
@@ -123,6 +125,9 @@ final class ProjectSearch {
   }
 
   private boolean take(Path entry) {
+    if (numbered.contains(entry)) {
+      return false;
+    }
     String name = Names.of(entry);
     if (Files.isDirectory(entry)) {
       if (words.contains(name)) {

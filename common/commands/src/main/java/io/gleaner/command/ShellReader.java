@@ -156,6 +156,7 @@ final class ShellReader {
         reader.finder.addWritten(path, code.isCommand());
       }
       reader.finder.addProbablyWritten(path);
+      reader.numbered.add(path);
       reader.itemPaths.mayEdit(scope.folder(), name);
       if (isOutput) {
         reader.itemPaths.add(scope.folder(), name, Use.OUTPUT);
@@ -314,6 +315,9 @@ final class ShellReader {
       reader.finder.addProbablyWritten(name);
     }
     if (!Names.isFixed(name)) {
+      if (name.contains("/") && (use == Use.PROBABLE_OUTPUT || Placeholders.areIn(name))) {
+        reader.numbered.add(Names.join(scope.folder(), name));
+      }
       return;
     }
     if (code.isCommand()) {

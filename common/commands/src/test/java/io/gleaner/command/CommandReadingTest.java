@@ -94,6 +94,46 @@ class CommandReadingTest {
     assertThat(names(reading, Kind.DATA)).containsExactly("conf/site.ini");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " makes ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          mkdir -p out; date >"out/$1" makes out/1
+          file=out/$GLEANER_ITEM_INDEX; date >>"$file" makes out/1
+          mkdir -p out; tool -o "out/$(basename "$1")" makes out/1
+          tool "$1" "$PWD/out/$1" makes out/1
+          tool "$1" "out/$1/result.txt" makes out/1/result.txt
+          mkdir -p out; cd out; date >"$1" makes out/1
+          date >"$1" makes 1
+          """)
+  void aNumberInAScriptDoesNotNameTheFileOfAnItem(String line, String file) throws IOException {
+    write("run.sh", "#!/bin/sh\n" + line + " || exit 1\n");
+    write(file, "result");
+
+    assertThat(names(read("./run.sh {}"), Kind.DATA)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " reads ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          cat data/1 >"data/$1" reads data/1
+          for n in 1 2; do cat "data/$n" "$1"; done >"out/$1" reads data/1
+          for n in 1 2; do cat "data/$n" "data/$1.csv"; done reads data/1
+          for n in 1 2; do cat "$n/rates.csv" "$1"; done >"$(mktemp)" reads 1/rates.csv
+          for n in rates; do cat "data/$n" "data/$1"; done reads data/rates
+          """)
+  void aSharedFileCountsBesideThoseOfTheItems(String line, String file) throws IOException {
+    write("run.sh", "#!/bin/sh\n" + line + "\n");
+    write(file, "data");
+
+    assertThat(names(read("./run.sh {}"), Kind.DATA)).containsExactly(file);
+  }
+
   @Test
   void installedPackagesAreLeftOut() throws IOException {
     write("run.sh", "#!/bin/sh\n. venv/bin/activate\nnode main.js\n");
