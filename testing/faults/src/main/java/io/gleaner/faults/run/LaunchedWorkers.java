@@ -74,10 +74,12 @@ final class LaunchedWorkers implements AutoCloseable {
       }
       List<String> words = ProcFs.commandLine(pid);
       int id = words.indexOf("--id") + 1;
-      // Between fork and exec, a worker's child has the worker's command line.
+      // Between fork and exec, a worker's child has the worker's command line. If the child ends
+      // meanwhile, its parent is unknown, so the id must be new as well.
       if (words.contains("--launched")
           && words.contains(job)
           && id > 0
+          && !alive.containsValue(words.get(id))
           && !ProcFs.commandLine(ProcFs.parent(pid)).contains(words.get(id))) {
         alive.put(pid, words.get(id));
       }
