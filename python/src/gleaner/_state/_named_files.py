@@ -208,8 +208,8 @@ class NamedFiles:
     def end(self, call: str) -> None:
         """Records the state in which a finished call has left its files.
 
-        Two threads may report the same call. The second waits for the first, so that the record is
-        written before either of them returns the call's result to the user.
+        Two threads may report the same call. The second waits for the first, so that it does not
+        return the call's result to the user while the first is still writing the record.
         """
         with self._lock:
             self._end_share(call)
