@@ -2,23 +2,23 @@ package io.gleaner.command;
 
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
- * Recognizes the files and folders that are named after items which are numbers. If a script writes
- * {@code out/$1}, the number in its {@code exit 1} does not mean the file {@code out/1}.
+ * Recognizes the files of items that are numbers. If a script writes {@code out/$1}, the number in
+ * its {@code exit 1} does not mean the file {@code out/1}.
  */
 final class NumberedFiles {
-  /** Matches a fixed folder that is followed by a step which is wholly computed. */
-  private static final Pattern COMPUTED_STEP =
-      Pattern.compile("(?s)([\\x01-\\xff]+)/[^\\x00-\\xff]+(/.*)?");
-
+  private static final Pattern COMPUTED = Pattern.compile("[^\\x00-\\xff]+");
   private static final Pattern NUMBER = Pattern.compile("[0-9]+");
 
   private final Project project;
-  private final Set<Path> folders = new HashSet<>();
+
+  /** The steps of each path that has a computed part. */
+  private final Set<List<String>> templates = new HashSet<>();
 
   NumberedFiles(Project project) {
     this.project = project;
@@ -26,15 +26,28 @@ final class NumberedFiles {
 
   /** Notes a path that the code writes, or that has a placeholder. */
   void add(String name) {
-    Matcher path = COMPUTED_STEP.matcher(project.absolute(name));
-    if (path.matches()) {
-      folders.add(project.path(path.group(1)).normalize());
+    // A name that begins with an unknown part may lead to any folder.
+    if (!Names.isFixed(name) && name.charAt(0) != Names.UNKNOWN) {
+      templates.add(steps(project.relative(project.absolute(name))));
     }
   }
 
-  /** Returns whether the name of a file or folder is a number in the place of a computed step. */
-  boolean contains(Path entry) {
-    return NUMBER.matcher(Names.of(entry)).matches()
-        && folders.contains(entry.resolveSibling("").normalize());
+  /** Returns whether a file has such a path, with a number for each step that is computed. */
+  boolean contains(Path file) {
+    List<String> steps = steps(project.nameOf(file));
+    return templates.stream()
+        .filter(template -> template.size() == steps.size())
+        .anyMatch(template ->
+            IntStream.range(0, steps.size()).allMatch(at -> fits(steps.get(at), template.get(at))));
+  }
+
+  private static boolean fits(String step, String ofTemplate) {
+    return COMPUTED.matcher(ofTemplate).matches()
+        ? NUMBER.matcher(step).matches()
+        : step.equals(ofTemplate);
+  }
+
+  private static List<String> steps(String name) {
+    return List.of(name.split("/", -1));
   }
 }

@@ -125,9 +125,6 @@ final class ProjectSearch {
   }
 
   private boolean take(Path entry) {
-    if (numbered.contains(entry)) {
-      return false;
-    }
     String name = Names.of(entry);
     if (Files.isDirectory(entry)) {
       if (words.contains(name)) {
@@ -140,7 +137,7 @@ final class ProjectSearch {
     if (!isMeant) {
       foreign.add(entry);
     }
-    return isMeant && Files.isRegularFile(entry) && taken.add(entry);
+    return isMeant && Files.isRegularFile(entry) && !numbered.contains(entry) && taken.add(entry);
   }
 
   private void list(Path folder) {
