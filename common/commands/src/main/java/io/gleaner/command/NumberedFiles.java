@@ -32,7 +32,7 @@ final class NumberedFiles {
     }
   }
 
-  /** Returns whether a file has such a path, with a number for each step that is computed. */
+  /** Returns whether a file matches a noted path, with a number in place of each computed part. */
   boolean contains(Path file) {
     List<String> steps = steps(project.nameOf(file));
     return templates.stream()

@@ -74,8 +74,8 @@ final class LaunchedWorkers implements AutoCloseable {
       }
       List<String> words = ProcFs.commandLine(pid);
       int id = words.indexOf("--id") + 1;
-      // Between fork and exec, a worker's child has the worker's command line. If the child ends
-      // meanwhile, its parent is unknown, so the id must be new as well.
+      // Between fork and exec, a worker's child has the worker's command line. The parent of a
+      // child that has just ended cannot be looked up, so a known id is rejected too.
       if (words.contains("--launched")
           && words.contains(job)
           && id > 0
