@@ -290,7 +290,9 @@ final class CommandReader {
   }
 
   private void addString(String string, Language language, Scope scope, CodeDraft code) {
-    search.addNames(List.of(string.split("/", -1)), /* mayBeData= */ true);
+    List<String> steps = List.of(string.split("/", -1));
+    search.addNames(steps, /* mayBeData= */ true);
+    numbered.addPossibleNames(steps);
     if (language == Language.JAVASCRIPT && string.startsWith(".")) {
       // There, require() also finds a file of JSON by its stem.
       search.addNames(List.of(Names.base(string) + ".json"), /* mayBeData= */ true);

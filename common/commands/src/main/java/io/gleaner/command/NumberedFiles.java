@@ -1,6 +1,7 @@
 package io.gleaner.command;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,8 @@ final class NumberedFiles {
   /** The steps of each path that has a computed part. */
   private final Set<List<String>> templates = new HashSet<>();
 
+  private final Set<String> possibleNames = new HashSet<>();
+
   NumberedFiles(Project project) {
     this.project = project;
   }
@@ -32,6 +35,14 @@ final class NumberedFiles {
     }
   }
 
+  /**
+   * Notes words from which the code may build the name of a shared file, such as the values of a
+   * {@code for} loop. A number among them is not taken for an item.
+   */
+  void addPossibleNames(Collection<String> words) {
+    possibleNames.addAll(words);
+  }
+
   /** Returns whether a file matches a noted path, with a number in place of each computed part. */
   boolean contains(Path file) {
     List<String> steps = steps(project.nameOf(file));
@@ -41,9 +52,9 @@ final class NumberedFiles {
             IntStream.range(0, steps.size()).allMatch(at -> fits(steps.get(at), template.get(at))));
   }
 
-  private static boolean fits(String step, String ofTemplate) {
+  private boolean fits(String step, String ofTemplate) {
     return COMPUTED.matcher(ofTemplate).matches()
-        ? NUMBER.matcher(step).matches()
+        ? NUMBER.matcher(step).matches() && !possibleNames.contains(step)
         : step.equals(ofTemplate);
   }
 

@@ -193,7 +193,10 @@ final class ShellReader {
       }
       case "popd" -> call.scope.enter("-");
       case "shift" -> call.scope.shift(first.matches("[0-9]") ? Integer.parseInt(first) : 1);
-      case "for" -> forget(List.of(first), call.scope);
+      case "for" -> {
+        forget(List.of(first), call.scope);
+        reader.numbered.addPossibleNames(operands);
+      }
       case "read" -> forget(operands, call.scope);
       default -> {}
     }
@@ -315,6 +318,7 @@ final class ShellReader {
       reader.finder.addProbablyWritten(name);
     }
     if (!Names.isFixed(name)) {
+      // A plain argument, as in "tool $1", does not show that files are named after the items.
       if (name.contains("/") && (use == Use.PROBABLE_OUTPUT || Placeholders.areIn(name))) {
         reader.numbered.add(Names.join(scope.folder(), name));
       }

@@ -127,6 +127,8 @@ class CommandReadingTest {
           for n in 1 2; do cat "$n/rates.csv" "$1"; done >"$(mktemp)" reads 1/rates.csv
           mkdir -p "$1"; for n in 1 2; do cat "$n/rates.csv"; done >"$1/sum" reads 1/rates.csv
           python3 -c 'open(join("runs", "0", "in.txt"))' >"runs/$1/out.txt" reads runs/0/in.txt
+          python3 -c 'open(join("runs", "0", "sum"))' >"runs/$1/sum" reads runs/0/sum
+          for n in 2023 2024; do cat "data/$n"; done >"data/$1" reads data/2023
           for n in rates; do cat "data/$n" "data/$1"; done reads data/rates
           """)
   void aSharedFileCountsBesideThoseOfTheItems(String line, String file) throws IOException {
