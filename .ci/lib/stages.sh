@@ -184,8 +184,6 @@ stage_kubernetes() {
 }
 
 stage_soak() {
-  # A run must not start in the folder that an earlier try has kept as evidence.
-  rm -rf "$logs/soak-evidence"
   # Each commit gets its own faults, and the same ones every time.
   local seed=$((16#$(git rev-parse HEAD | cut -c1-7)))
   check testing/soak --minutes 30 --seed "$seed" --report "$logs/soak.md" --keep "$logs/soak-evidence"

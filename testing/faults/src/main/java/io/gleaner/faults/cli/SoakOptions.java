@@ -58,10 +58,10 @@ final class SoakOptions {
     return gleaner.toAbsolutePath();
   }
 
-  /** Creates and returns the parent folder of the runs' folders. */
+  /** Creates a new parent folder for the runs' folders, so that they find no earlier evidence. */
   Path folder() throws IOException {
     return keep != null
-        ? Files.createDirectories(keep).toAbsolutePath()
+        ? Files.createTempDirectory(Files.createDirectories(keep), "").toAbsolutePath()
         : Files.createTempDirectory("gleaner-faults-runs");
   }
 
